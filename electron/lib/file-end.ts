@@ -29,8 +29,10 @@ export async function readStreamTail(stream: AsyncIterable<Uint8Array>, maxBytes
  * exist.
  * @throws LabError 'source/unreadable' if it was larger, so that its beginning is missing
  */
-export function requireWholeFile(end: FileEnd | null, path: string): Uint8Array | null {
-  if (end === null || end.size === end.bytes.length) return end?.bytes ?? null;
+export function requireWholeFile(tail: FileEnd | null, path: string): Uint8Array | null {
+  if (tail === null) return null;
+  const isWhole = tail.size === tail.bytes.length;
+  if (isWhole) return tail.bytes;
   throw createFileTooLargeError(path);
 }
 

@@ -15,33 +15,34 @@
   interface Props {
     name: string;
     checked: CheckedFile;
-    onOptions: (recipe: RecipeCard, asked: Partial<LabRequest>, lead: string) => void;
+    onOptions: (recipe: RecipeCard, request: Partial<LabRequest>, lead: string) => void;
     onClose: () => void;
   }
-  let { name, checked, onOptions, onClose }: Props = $props();
+  let { name: fileName, checked: checkedFile, onOptions: openOptionsDialog, onClose }: Props = $props();
   const shell = getShell();
-  const recipe = $derived(checked.lab === null ? undefined : shell.stores.recipe(checked.lab.recipe));
-  const text = $derived([words.home.mistakes(checked.problems.length), ...checked.notes].join(' '));
+  const recipe = $derived(checkedFile.lab === null ? undefined : shell.stores.recipe(checkedFile.lab.recipe));
+  // A file in another tool's format cannot be imported, but it can suggest a similar lab.
+  const isForeignFormat = $derived(checkedFile.kind === null);
+  const summary = $derived([words.home.mistakes(checkedFile.problems.length), ...checkedFile.notes].join(' '));
 
-  /** Opens the deploy dialog. `checked.kind` is null for a file that is not Quorate's, but suggests a similar lab. */
-  function open(card: RecipeCard): void {
-    onOptions(
-      card,
-      checked.lab ?? {},
-      checked.kind === null ? words.options.similar(name) : words.options.fromFile(name),
+  function openDeployDialog(knownRecipe: RecipeCard): void {
+    openOptionsDialog(
+      knownRecipe,
+      checkedFile.lab ?? {},
+      isForeignFormat ? words.options.similar(fileName) : words.options.fromFile(fileName),
     );
     onClose();
   }
 </script>
 
-<Dialog open title={words.home.cannotImport(name)} lead={text} width={760} {onClose}>
-  <Mistakes problems={checked.problems.map((problem) => ({ file: name, ...problem }))} />
+<Dialog open title={words.home.cannotImport(fileName)} lead={summary} width={760} {onClose}>
+  <Mistakes problems={checkedFile.problems.map((problem) => ({ file: fileName, ...problem }))} />
   {#snippet actions()}
     <Button onclick={onClose}>{words.common.close}</Button>
     {#if recipe !== undefined}
-      {@const card = recipe}
-      <Button kind="primary" onclick={() => open(card)}>
-        {checked.kind === null ? words.home.similarLab(card.title) : words.home.correctHere}
+      {@const knownRecipe = recipe}
+      <Button kind="primary" onclick={() => openDeployDialog(knownRecipe)}>
+        {isForeignFormat ? words.home.similarLab(knownRecipe.title) : words.home.correctHere}
       </Button>
     {/if}
   {/snippet}

@@ -15,7 +15,7 @@ import { PastViewState } from './past.svelte.ts';
 import { shareUnchangedParts } from './structural-sharing.ts';
 import { writeStored, layersSchema, readStored, sizesSchema } from './stored.ts';
 
-/** The views of the canvas. Only labs with OVN have the `network` view. */
+/** What the canvas draws. Only labs with OVN have the `network` mode. */
 export type CanvasView = 'cluster' | 'network';
 
 const noFaults: LinkOverview = { all: [], sides: null, otherFaults: [] };
@@ -26,54 +26,52 @@ interface LayoutSizes {
   readonly side: number | null;
   /** The width of the walkthrough or challenge pane. */
   readonly steps: number | null;
+  /** The height of the dock. */
   readonly dock: number | null;
   readonly dockShown: boolean;
 }
 
 /**
- * The state that all components of a lab screen share: the observed lab, the selection and the layout. `view` and
- * `cards` are what is displayed, which can be a past view from the flight recorder. `liveView` is always the present,
- * and actions use it.
+ * The state that all components of a lab screen share: the observed lab, the selection and the layout. `view` is the
+ * displayed view, which can be a past one from the flight recorder. `liveView` is always the present, and actions use
+ * it.
  */
 export class LabState {
-  #live = $state.raw<LabView | null>(null);
+  #liveView = $state.raw<LabView | null>(null);
   #recipe = $state.raw<LabRecipe | null>(null);
   /** The recipe version that `#recipe` is subscribed to, and the function that unsubscribes. */
   #recipeSubscription: { readonly version: string; readonly stop: () => void } | null = null;
   #events = $state.raw<readonly LabEvent[]>([]);
   #commandTemplates = $state.raw<NodeCommandTemplates | null>(null);
   /**
-   * The engine's CLI (such as `docker`) for which `#commandTemplates` was requested, or null if the templates must be
-   * requested again. The identity of this object also tells the newest request from older ones.
+   * The newest request for `#commandTemplates`, which names the engine's CLI, such as `docker`. Null if the templates
+   * must be requested again.
    */
   #commandTemplatesRequest: Pick<LabView, 'cli'> | null = null;
-  /**
-   * The cards (what the canvas draws for each node) that were last built. Unchanged cards are reused, so they do not
-   * render again.
-   */
+  /** The cards that were built last. Unchanged cards are reused, so that they do not render again. */
   #lastCards: ReadonlyMap<string, NodeCardModel> = noCards;
   readonly #shownCards = $derived.by(() => {
     this.#lastCards = this.view === null ? noCards : buildNodeCards(this.view, this.#lastCards);
     return this.#lastCards;
   });
-  readonly #links = $derived.by(() => (this.view === null ? [] : listReplicationLinks(this.view)));
+  readonly #replicationLinks = $derived.by(() => (this.view === null ? [] : listReplicationLinks(this.view)));
   #lastFaults = noFaults;
   readonly #shownFaults = $derived.by(() => {
     this.#lastFaults =
       this.view === null ? noFaults : shareUnchangedParts(this.#lastFaults, buildLinkOverview(this.view));
     return this.#lastFaults;
   });
-  #end = $state.raw<{ readonly error: WireError | null } | null>(null);
+  #subscriptionEnd = $state.raw<{ readonly error: WireError | null } | null>(null);
   #selectedNodes = $state.raw<readonly string[]>([]);
   #selectedDatabase = $state.raw<string | null>(null);
   #selectedLink = $state.raw<string | null>(null);
   #selectedObject = $state.raw<string | null>(null);
   #selectedEntity = $state.raw<string | null>(null);
   #isLabSelected = $state(false);
-  #canvas = $state.raw<CanvasView>('cluster');
+  #canvasMode = $state.raw<CanvasView>('cluster');
   /** The canvas layers that the user has turned on or off, overriding the defaults. */
   #layerOverrides = $state.raw<Partial<Record<CanvasLayer, boolean>>>({});
-  readonly #shownLayers = $derived.by(() => ({ ...getDefaultLayers(this.#live), ...this.#layerOverrides }));
+  readonly #shownLayers = $derived.by(() => ({ ...getDefaultLayers(this.#liveView), ...this.#layerOverrides }));
   #sizes = $state.raw<LayoutSizes>({
     side: null,
     steps: null,
@@ -103,7 +101,7 @@ export class LabState {
         this.client,
         this.name,
         (view) => this.#applyView(view),
-        (error) => (this.#end = { error }),
+        (error) => (this.#subscriptionEnd = { error }),
         // The screen does not need the logical ports that are not bound to a node.
         { boundPortsOnly: true },
       ),
@@ -113,12 +111,15 @@ export class LabState {
     return () => unsubscribers.forEach((stop) => stop());
   }
 
-  /** Takes over a new live view, and updates what depends on it: the clock, the recipe, the commands, the selection. */
+  /**
+   * Applies a new live view, and updates what depends on it: the clock, the recipe, the command templates and the
+   * selection.
+   */
   #applyView(receivedView: LabView): void {
-    const view = this.#live === null ? receivedView : shareUnchangedParts(this.#live, receivedView);
+    const view = this.#liveView === null ? receivedView : shareUnchangedParts(this.#liveView, receivedView);
     this.#clockSkewMs = view.at - Date.now();
-    this.#end = null;
-    this.#live = view;
+    this.#subscriptionEnd = null;
+    this.#liveView = view;
     this.#followRecipe(view);
     if (this.#commandTemplatesRequest === null || this.#commandTemplatesRequest.cli !== view.cli)
       void this.#fetchCommandTemplates(view);
@@ -145,15 +146,15 @@ export class LabState {
     this.#recipeSubscription = { version, stop };
   }
 
-  /** Fetches the command lines for actions on nodes. A response is dropped if a newer request has started. */
+  /** Fetches the command templates. A response is dropped if a newer request has started. */
   async #fetchCommandTemplates(request: Pick<LabView, 'cli'>): Promise<void> {
     this.#commandTemplatesRequest = request;
     this.#commandTemplates = null;
     // The call fails while the engine is unresponsive. The view already reports that, so the error is ignored.
-    const lines = await this.client.call('lab.nodeLines', { lab: this.name }).catch(() => null);
+    const templates = await this.client.call('lab.nodeLines', { lab: this.name }).catch(() => null);
     if (this.#commandTemplatesRequest !== request) return;
-    this.#commandTemplates = lines;
-    if (lines === null) this.#commandTemplatesRequest = null;
+    this.#commandTemplates = templates;
+    if (templates === null) this.#commandTemplatesRequest = null;
   }
 
   /**
@@ -168,11 +169,11 @@ export class LabState {
 
   /** The displayed view, live or past. Null before the first view arrives, and for a time that was not recorded. */
   get view(): LabView | null {
-    return this.past.shownTime === null ? this.#live : this.past.view;
+    return this.past.shownTime === null ? this.#liveView : this.past.view;
   }
   /** The newest view, even if a past one is shown. */
   get liveView(): LabView | null {
-    return this.#live;
+    return this.#liveView;
   }
   /**
    * The command lines that a user would type for actions on nodes, or null until the lab's engine has reported them.
@@ -187,18 +188,15 @@ export class LabState {
     return this.#shownCards;
   }
   get links(): readonly ReplicationLink[] {
-    return this.#links;
+    return this.#replicationLinks;
   }
   /** The faulty links and the partition in the displayed view. */
   get faults(): LinkOverview {
     return this.#shownFaults;
   }
-  /**
-   * Non-null once the lab has been destroyed, or if no lab has this name. `error` is the error with which the
-   * subscription to the lab ended, if any.
-   */
+  /** Set once the subscription to the lab has ended, because the lab was destroyed or does not exist. */
   get end(): { readonly error: WireError | null } | null {
-    return this.#end;
+    return this.#subscriptionEnd;
   }
   /**
    * The lab's recipe, in the version that the lab uses. Until the backend responds, falls back to the entry of the
@@ -206,7 +204,7 @@ export class LabState {
    */
   get recipe(): RecipeCard | undefined {
     if (this.#recipe !== null) return this.#recipe.card ?? undefined;
-    const request = this.#live?.request;
+    const request = this.#liveView?.request;
     const listedRecipe = request === undefined ? undefined : this.findRecipe(request.recipe);
     return listedRecipe?.version?.hash === request?.recipeVersion ? listedRecipe : undefined;
   }
@@ -215,7 +213,7 @@ export class LabState {
     return this.#recipe ?? {};
   }
 
-  /** The time of the shown view by the backend's clock. While live, it changes ten times a second. */
+  /** Like `shownTime`, but updated ten times a second. */
   get nowFine(): number {
     return this.past.shownTime ?? tenthsClock.now + this.#clockSkewMs;
   }
@@ -279,11 +277,11 @@ export class LabState {
     this.#selectedObject = null;
     this.#selectedEntity = null;
   }
-  /** Selects only this node, or with `add` adds it to the selection or removes it. */
-  selectNode(name: string, add = false): void {
+  /** Selects only this node. With `keepsOtherNodes`, toggles its selection instead. */
+  selectNode(name: string, keepsOtherNodes = false): void {
     const others = this.#selectedNodes.filter((other) => other !== name);
     const wasSelected = others.length < this.#selectedNodes.length;
-    if (add) this.selectNodes(wasSelected ? others : [...others, name]);
+    if (keepsOtherNodes) this.selectNodes(wasSelected ? others : [...others, name]);
     else this.selectNodes([name]);
   }
   /**
@@ -299,7 +297,6 @@ export class LabState {
     this.selectDatabase(null);
     this.selectNodes([from, to]);
   }
-  /** Whether exactly these two nodes are selected. */
   isPair(from: string, to: string): boolean {
     return this.#selectedNodes.length === 2 && this.#selectedNodes.includes(from) && this.#selectedNodes.includes(to);
   }
@@ -334,12 +331,12 @@ export class LabState {
   }
 
   get canvas(): CanvasView {
-    return this.#canvas;
+    return this.#canvasMode;
   }
-  /** Switches the canvas view. A selected logical object is deselected in the cluster view, which does not show it. */
+  /** Switches the canvas mode. The cluster mode shows no logical objects, so it deselects them. */
   showCanvas(view: CanvasView): void {
     if (view === 'cluster') this.#selectedObject = null;
-    this.#canvas = view;
+    this.#canvasMode = view;
   }
 
   get layers(): Readonly<Record<CanvasLayer, boolean>> {

@@ -5,17 +5,18 @@
   /** A context menu on the lab screen. It opens at a point instead of below a button. */
   interface Props {
     /** Where the menu opens, in CSS pixels of the window; null while it is closed. */
-    at: { readonly x: number; readonly y: number } | null;
+    position: { readonly x: number; readonly y: number } | null;
+    /** The accessible name of the menu. */
     name: string;
     items: readonly MenuEntry[];
     head?: MenuHead | undefined;
     onClose: () => void;
   }
-  let { at, name, items, head, onClose }: Props = $props();
+  let { position, name, items, head, onClose }: Props = $props();
 </script>
 
-{#if at}
-  <div class="point" style="left:{at.x}px;top:{at.y}px">
+{#if position}
+  <div class="point" style="left:{position.x}px;top:{position.y}px">
     <Menu
       {items}
       {name}

@@ -19,10 +19,19 @@
     /** The buttons at the bottom right, with the safe one first. */
     actions?: Snippet;
   }
-  let { open = $bindable(), title, lead, width = 480, onClose, focus, children, actions }: Props = $props();
+  let {
+    open = $bindable(),
+    title,
+    lead: description,
+    width = 480,
+    onClose,
+    focus: getInitialFocus,
+    children,
+    actions,
+  }: Props = $props();
 
   function autoFocus(event: Event): void {
-    const target = focus?.();
+    const target = getInitialFocus?.();
     if (!target) return;
     event.preventDefault();
     target.focus();
@@ -39,7 +48,9 @@
     <Dialog.Overlay class="dialog-veil" />
     <Dialog.Content class="dialog" style="width:{width}px" onOpenAutoFocus={autoFocus} preventScroll={false}>
       <Dialog.Title level={2} class="dialog-title">{title}</Dialog.Title>
-      {#if lead !== undefined}<Dialog.Description class="dialog-lead"><RichText text={lead} /></Dialog.Description>{/if}
+      {#if description !== undefined}
+        <Dialog.Description class="dialog-lead"><RichText text={description} /></Dialog.Description>
+      {/if}
       <div class="body">{@render children()}</div>
       {#if actions}<div class="actions">{@render actions()}</div>{/if}
     </Dialog.Content>
@@ -59,7 +70,7 @@
     inset: 0;
     margin: auto;
     height: fit-content;
-    /* The same z-index as the backdrop, so that a confirmation covers the dialog that opened it. */
+    /* The same z-index as the backdrop, so that the backdrop of a second dialog covers the first dialog. */
     z-index: 40;
     max-width: calc(100vw - 32px);
     max-height: calc(100vh - 48px);
@@ -86,8 +97,8 @@
     overflow: auto;
     min-height: 0;
     /*
-     * Shows a line at an edge if there is more to scroll to. At either end, a background that scrolls with the content
-     * covers the line.
+     * Shows a line at the top or bottom edge if there is more content in that direction. When scrolled to the end, a
+     * background that moves with the content hides the line.
      */
     background:
       linear-gradient(var(--surface) 0 0) top / 100% 2px no-repeat local,

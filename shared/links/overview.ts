@@ -35,7 +35,7 @@ export interface PartitionSides {
   readonly limitedToNetworks: readonly string[];
 }
 
-/** The link faults of a lab as a person would describe them: a partition, a ring, or single links. */
+/** The link faults of a lab as a person would describe them: a partition, a ring, or individual links. */
 export interface LinkOverview {
   readonly all: readonly FaultyLink[];
   /** Null if there is no partition. */
@@ -50,10 +50,10 @@ export interface LinkOverview {
 }
 
 /**
- * A partition is *bridged* if some members still reach all sides. With no more cuts than this, such a partition is
- * easier to understand as single links.
+ * A partition is *bridged* if some members still reach all sides. With no more cuts than this, a bridged partition is
+ * easier to understand as a list of its cuts.
  */
-const maxCutsListedSingly = 3;
+const maxListedCuts = 3;
 
 /**
  * Builds the overview of a lab's link faults: merges the directions and networks of each fault, and finds the sides of
@@ -61,34 +61,34 @@ const maxCutsListedSingly = 3;
  */
 export function buildLinkOverview(lab: LinkOverviewLab): LinkOverview {
   const all = mergeFaults(lab);
-  const fullCuts = all.filter((link) => isWholeCut(link) && link.isBothWays);
+  const twoWayCuts = all.filter((link) => isWholeCut(link) && link.isBothWays);
   // A partition consists of cuts in the same networks, so try each set of networks in turn.
-  for (const networkKey of new Set(fullCuts.map(({ limitedToNetworks }) => limitedToNetworks.join()))) {
-    const cuts = fullCuts.filter(({ limitedToNetworks }) => limitedToNetworks.join() === networkKey);
+  for (const networkKey of new Set(twoWayCuts.map(({ limitedToNetworks }) => limitedToNetworks.join()))) {
+    const cuts = twoWayCuts.filter(({ limitedToNetworks }) => limitedToNetworks.join() === networkKey);
     const sides = findSides(cuts, lab.nodes);
     if (sides === null) continue;
-    const isListedSingly = sides.bridges.length > 0 && cuts.length <= maxCutsListedSingly;
-    if (isListedSingly) continue;
+    const isListedAsCuts = sides.bridges.length > 0 && cuts.length <= maxListedCuts;
+    if (isListedAsCuts) continue;
     const sideOf = (node: string) => sides.groups.findIndex((group) => group.includes(node));
-    const explained = new Set(cuts.filter(({ from, to }) => sideOf(from) !== sideOf(to)));
-    return { all, sides, otherFaults: all.filter((link) => !explained.has(link)) };
+    const cutsBetweenSides = new Set(cuts.filter(({ from, to }) => sideOf(from) !== sideOf(to)));
+    return { all, sides, otherFaults: all.filter((link) => !cutsBetweenSides.has(link)) };
   }
   const members = lab.nodes.filter(({ auxiliary }) => auxiliary === undefined).map(({ name }) => name);
-  return { all, sides: null, otherFaults: all, ...(isRing(all.filter(isWholeCut), members) ? { ring: members } : {}) };
+  const formsRing = isRing(all.filter(isWholeCut), members);
+  return { all, sides: null, otherFaults: all, ...(formsRing ? { ring: members } : {}) };
 }
 
 /** Whether these are exactly the cuts of a ring partition, which needs at least four members. */
 function isRing(cuts: readonly FaultyLink[], members: readonly string[]): boolean {
   if (cuts.length === 0 || members.length < 4 || cuts.some(({ isBothWays }) => !isBothWays)) return false;
   const ringCuts = new Set(planRingPartition(members).links.map(({ from, to }) => `${from} ${to}`));
-  // `ringCuts` has an entry for each direction, and `cuts` has one for both.
+  // `ringCuts` has one entry per direction, whereas each of `cuts` covers both directions.
   return ringCuts.size === 2 * cuts.length && cuts.every(({ from, to }) => ringCuts.has(`${from} ${to}`));
 }
 
 /**
- * Recognises a bridged partition that `buildLinkOverview` has left as single links, because it has no more than
- * `maxCutsListedSingly` cuts. Returns its sides if `otherFaults` consists of full cuts in all networks, and exactly one
- * member is a bridge. Otherwise returns null.
+ * Returns the sides of a bridged partition that `buildLinkOverview` has listed as individual cuts. Returns null unless
+ * all `otherFaults` are two-way cuts in all networks, and exactly one member is a bridge.
  */
 export function findBridgedSides({ nodes }: LinkOverviewLab, { otherFaults }: LinkOverview): PartitionSides | null {
   if (!otherFaults.every((link) => isWholeCut(link) && link.isBothWays && link.limitedToNetworks.length === 0))
@@ -102,13 +102,14 @@ export function findBridgedSides({ nodes }: LinkOverviewLab, { otherFaults }: Li
  */
 function findSides(cuts: readonly FaultyLink[], nodes: LinkOverviewLab['nodes']): PartitionSides | null {
   const cutNodes = new Set(cuts.flatMap(({ from, to }) => [from, to]));
-  const links = cuts.map((link): LabLink => ({ ...link, network: '' }));
+  const unusedNetwork = '';
+  const links = cuts.map((link): LabLink => ({ ...link, network: unusedNetwork }));
   const groups = findPartitionSides(
     links,
     nodes.map(({ name }) => name).filter((name) => cutNodes.has(name)),
   );
-  const untouched = nodes.filter(({ name, auxiliary }) => !cutNodes.has(name) && auxiliary === undefined);
-  const bridges = untouched.map(({ name }) => name);
+  const uncutMembers = nodes.filter(({ name, auxiliary }) => !cutNodes.has(name) && auxiliary === undefined);
+  const bridges = uncutMembers.map(({ name }) => name);
   if (groups.length < 2) return null;
   return { groups, bridges, limitedToNetworks: cuts[0]?.limitedToNetworks ?? [] };
 }
@@ -117,15 +118,16 @@ function findSides(cuts: readonly FaultyLink[], nodes: LinkOverviewLab['nodes'])
 function mergeFaults(lab: LinkOverviewLab): readonly FaultyLink[] {
   const keyOf = (from: string, to: string, { delayMs, loss, jitterMs, rateKbit, port, until }: LinkState) =>
     JSON.stringify([from, to, delayMs, loss, jitterMs, rateKbit, port, until]);
-  // First merge the networks, which `roles` identifies. Then merge the two directions.
-  const directions = new Map<string, { readonly link: LinkState; readonly roles: readonly string[] }>();
+  // First merge the networks of each direction. Then merge the two directions.
+  const oneWayFaults = new Map<string, { readonly link: LinkState; readonly roles: readonly string[] }>();
   for (const { network, ...link } of listLabLinks(lab)) {
     const key = keyOf(link.from, link.to, link);
-    directions.set(key, { link, roles: [...(directions.get(key)?.roles ?? []), network] });
+    oneWayFaults.set(key, { link, roles: [...(oneWayFaults.get(key)?.roles ?? []), network] });
   }
-  const joined = [...directions].flatMap(([key, { link, roles }]): FaultyLink[] => {
+  const mergedFaults = [...oneWayFaults].flatMap(([key, { link, roles }]): FaultyLink[] => {
     const { from, to } = link;
-    const isBothWays = directions.get(keyOf(to, from, link))?.roles.join() === roles.join();
+    const reverseFault = oneWayFaults.get(keyOf(to, from, link));
+    const isBothWays = reverseFault?.roles.join() === roles.join();
     // A fault in both directions is listed once, from the node whose name sorts first.
     if (isBothWays && compareNames(from, to) > 0) return [];
     const isEverywhere = listSharedNetworks(lab, [from, to]).every(({ role }) => roles.includes(role));
@@ -138,30 +140,31 @@ function mergeFaults(lab: LinkOverviewLab): readonly FaultyLink[] {
         key,
         isBothWays,
         limitedToNetworks,
-        short: `${describeEffect(link)}${inNetworks(limitedToNetworks)}`,
+        short: `${describeEffect(link)}${formatNetworkSuffix(limitedToNetworks)}`,
       },
     ];
   });
-  return joined.toSorted((a, b) => compareNames(a.from, b.from) || compareNames(a.to, b.to));
+  return mergedFaults.toSorted((a, b) => compareNames(a.from, b.from) || compareNames(a.to, b.to));
 }
 
 /** Lists the networks in which all these nodes have an address. */
-export function listSharedNetworks(lab: LinkOverviewLab, names: readonly string[]): LinkOverviewLab['networks'] {
-  const nodes = lab.nodes.filter(({ name }) => names.includes(name));
+export function listSharedNetworks(lab: LinkOverviewLab, nodeNames: readonly string[]): LinkOverviewLab['networks'] {
+  const nodes = lab.nodes.filter(({ name }) => nodeNames.includes(name));
   return lab.networks.filter(({ name }) =>
     nodes.every(({ addresses }) => addresses.some(({ network }) => network === name)),
   );
 }
 
-const inNetworks = (only: readonly string[]): string => (only.length === 0 ? '' : ` in ${formatList(only)}`);
+const formatNetworkSuffix = (networkTitles: readonly string[]): string =>
+  networkTitles.length === 0 ? '' : ` in ${formatList(networkTitles)}`;
 
 function describeEffect({ delayMs, loss, jitterMs = 0, rateKbit, port }: LinkState): string {
-  const parts = [
+  const effects = [
     ...(delayMs === 0 ? [] : [`${delayMs}${jitterMs === 0 ? '' : ` ± ${jitterMs}`} ms`]),
     ...(loss === 0 ? [] : [`${loss} % loss`]),
     ...(rateKbit === undefined ? [] : [rateKbit < 1000 ? `${rateKbit} kbit/s` : `${rateKbit / 1000} Mbit/s`]),
   ];
-  const effect = loss === 100 ? 'cut' : parts.join(', ');
+  const effect = loss === 100 ? 'cut' : effects.join(', ');
   return port === undefined ? effect : `${effect} on port ${port}`;
 }
 
@@ -181,7 +184,7 @@ export function summariseLinkOverview({ sides, otherFaults }: LinkOverview): str
   const { groups, bridges, limitedToNetworks } = sides;
   return [
     groups.length > 3 ? `Partition into ${groups.length} sides` : `Partition ${groups.map(formatNodes).join(' | ')}`,
-    inNetworks(limitedToNetworks),
+    formatNetworkSuffix(limitedToNetworks),
     bridges.length === 0 ? '' : `, bridged by ${formatNodes(bridges)}`,
     otherFaults.length === 0
       ? ''
@@ -197,5 +200,6 @@ function summariseLinks(links: readonly FaultyLink[]): string {
   if (links.some(({ short }) => short !== first.short)) return `${links.length} bad links`;
   const areAllToOneNode = links.every(({ to, isBothWays }) => to === first.to && !isBothWays);
   const senders = [...new Set(links.map(({ from }) => from))];
-  return `${areAllToOneNode ? `${formatNodes(senders)} → ${first.to}` : `${links.length} links`}: ${first.short}`;
+  const subject = areAllToOneNode ? `${formatNodes(senders)} → ${first.to}` : `${links.length} links`;
+  return `${subject}: ${first.short}`;
 }

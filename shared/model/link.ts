@@ -12,11 +12,11 @@ export interface LinkState {
   readonly from: string;
   /** The receiver. */
   readonly to: string;
-  /** Added to each frame. */
+  /** The delay of each packet. */
   readonly delayMs: number;
-  /** Percentage of the frames that are lost. 100 cuts the link. */
+  /** Percentage of the packets that are lost. 100 cuts the link. */
   readonly loss: number;
-  /** The delay varies by up to this much, up or down. Frames keep their order. Missing if it does not vary. */
+  /** The delay varies by up to this much, up or down. Packets keep their order. Missing if it does not vary. */
   readonly jitterMs?: number;
   /** The rate limit in kilobits per second. Missing if there is none. */
   readonly rateKbit?: number;
@@ -36,8 +36,8 @@ export interface LabLink extends LinkState {
 export const linkLimits = { delayMs: 60_000, rateKbit: 1_000_000, port: 65_535, seconds: 86_400 } as const;
 
 /**
- * The amounts that users can enter for a fault: in options, in the form and in experiments. The jitter has the same
- * range as `delay`. `for` is the duration of a timed fault.
+ * The units and ranges of the options of a fault, such as `--delay` and `--for` (its duration). The app's form and
+ * experiments use them too. Jitter has the range of `delay`.
  */
 export const linkAmounts = {
   delay: { unit: 'ms', min: 0, max: linkLimits.delayMs },
@@ -48,13 +48,12 @@ export const linkAmounts = {
   for: { unit: 's', min: 1, max: linkLimits.seconds, allowsFractions: true },
 } as const satisfies Record<string, AmountSpec>;
 
-const integerBetween = (least: number, most: number) =>
-  v.pipe(v.number(), v.integer(), v.minValue(least), v.maxValue(most));
+const integerBetween = (min: number, max: number) => v.pipe(v.number(), v.integer(), v.minValue(min), v.maxValue(max));
 const nameSchema = v.pipe(v.string(), v.maxLength(200));
 
 /**
- * The requested state of one direction of a link. A request without a delay, loss or rate limit is a repair. If the
- * repair names a `port`, it ends the faults of that port. Otherwise it ends all faults of that direction.
+ * The requested state of one direction of a link. A request without a delay, loss or rate limit heals that direction:
+ * only the faults of `port` if one is given, and otherwise all faults.
  */
 export const linkInput = v.strictObject({
   from: nameSchema,
@@ -71,8 +70,8 @@ export const linkInput = v.strictObject({
 export type LinkInput = v.InferOutput<typeof linkInput>;
 
 /**
- * The duration of timed faults, in seconds. They then end by themselves, even if Quorate has exited. Until then they
- * apply in addition to any permanent faults.
+ * The duration of timed faults, in seconds. A timed fault applies in addition to any permanent faults, and ends by
+ * itself even if Quorate has exited.
  */
 export const linkSeconds = v.optional(v.pipe(v.number(), v.minValue(1), v.maxValue(linkLimits.seconds)));
 
@@ -91,7 +90,7 @@ export type PartitionShape = (typeof partitionShapes)[number];
  * {@link partitionShapes}.
  */
 export const partitionInput = v.variant('shape', [
-  /** With `oneWay`, packets are only lost from a group to the groups that follow it in the list. */
+  /** With `oneWay`, only the packets from an earlier group in the list to a later group are lost. */
   v.strictObject({
     shape: v.literal('groups'),
     groups: v.pipe(v.array(v.array(nameSchema)), v.maxLength(100)),
@@ -114,7 +113,7 @@ export interface LinksChanged {
   readonly links: readonly LabLink[];
   /** After a heal: the nodes whose disks had a fault. Missing if none had. */
   readonly disks?: readonly string[];
-  /** Nodes change one by one: the first not before `startedAt`, and the last not after `endedAt`. */
+  /** The change is applied to one node after the other, between `startedAt` and `endedAt`. */
   readonly startedAt: Millis;
   readonly endedAt: Millis;
 }
@@ -122,7 +121,7 @@ export interface LinksChanged {
 /** What a change of links would do. */
 export interface LinksPreview {
   readonly title: string;
-  /** The calls of the engine as a user would type them. Empty if nothing would change. */
+  /** The engine commands as a user would type them. Empty if nothing would change. */
   readonly lines: readonly string[];
   /** Whether the sidecar image has to be built first. */
   readonly buildsImage: boolean;
@@ -140,6 +139,6 @@ export const kernelAbilities = ['drop', 'delay', 'capture'] as const;
 export interface KernelCheck {
   readonly ability: (typeof kernelAbilities)[number];
   readonly works: boolean;
-  /** The program's error message if it does not work. */
+  /** The error message of the test, if it failed. */
   readonly why?: string;
 }

@@ -12,6 +12,6 @@ export function findFailedStep({ steps }: RunView): StepView | undefined {
  */
 export function findRunRefusal(run: RunView): WireError | null {
   const error = findFailedStep(run)?.error ?? run.error;
-  const isChecked = run.kind === 'action' || run.kind === 'add-node' || run.kind === 'remove-node';
-  return isChecked && run.state === 'failed' && error?.code === 'input/invalid' ? error : null;
+  const hasSafetyChecks = run.kind === 'action' || run.kind === 'add-node' || run.kind === 'remove-node';
+  return hasSafetyChecks && run.state === 'failed' && error?.code === 'input/invalid' ? error : null;
 }

@@ -13,13 +13,14 @@ export const getFolderNodeAddress = (node: string, subnets: LabSubnets): string 
   getNodeAddresses(node, subnets).address[folderLabNetwork.role] ?? '';
 
 /**
- * Builds the argv that runs a recipe's Bash script in a node, optionally as another user. Steps use the node's
- * `run-script` program instead, which does the same.
- * @param timeoutMs the timeout that the caller enforces. Root in a node may be unable to kill the processes of another
- *   user, so such a script also runs under `timeout`, which kills it half a second later.
+ * Builds the argv that runs a recipe's Bash script in a node, as `user`, or as root if that is null. Plan steps use
+ * {@link scriptCommand} instead.
+ * @param timeoutMs the timeout that the caller enforces
  */
 export function buildScriptArgv(script: BashScript, user: string | null, timeoutMs: number): readonly string[] {
-  const asUser = user === null ? [] : ['as-user', user, 'timeout', '-s', 'KILL', String(timeoutMs / 1000 + 0.5)];
+  // Root in a node may be unable to kill another user's processes, so that user's script gets a `timeout` of its own.
+  const killAfterSeconds = timeoutMs / 1000 + 0.5;
+  const asUser = user === null ? [] : ['as-user', user, 'timeout', '-s', 'KILL', String(killAfterSeconds)];
   return [...asUser, 'bash', '-eu', '-o', 'pipefail', '-c', script];
 }
 
@@ -29,10 +30,7 @@ export const scriptCommand = (node: string, script: BashScript, user: string | n
   stdin: [script],
 });
 
-/**
- * Builds the script variables `addresses` and `members`, which list all members.
- * @param members the node names, each with its address
- */
+/** Builds the script variables `addresses` (`ADDRESS …`) and `members` (`NODE=ADDRESS …`). */
 export function buildMemberVariables(
   members: readonly (readonly [node: string, address: string])[],
 ): Record<string, string> {

@@ -3,7 +3,10 @@ import type { DockerApi } from './api.ts';
 import type { ImageFiles } from '../engine.ts';
 import { labelKeys } from '../labels.ts';
 
-/** The age at which an export container is assumed to have been left behind by a killed process. */
+/**
+ * Exporting an image needs a temporary container. At this age, it is assumed to have been left behind by a killed
+ * process.
+ */
 const staleAfterMs = 15 * 60_000;
 
 /**
@@ -29,9 +32,9 @@ async function exportTo(
   target: NodeJS.WritableStream,
   signal: AbortSignal,
 ): Promise<void> {
-  const what = `export the image ${tag}`;
-  await removeLeftovers(api);
-  const { id } = await api.withClient({ purpose: what, signal }, (docker) =>
+  const purpose = `export the image ${tag}`;
+  await removeStaleExportContainers(api);
+  const { id } = await api.withClient({ purpose: purpose, signal }, (docker) =>
     docker.createContainer({
       Image: tag,
       Cmd: ['true'],
@@ -41,22 +44,22 @@ async function exportTo(
   );
   try {
     await pipeline(
-      await api.withClient({ purpose: what, signal }, (docker) => docker.getContainer(id).export()),
+      await api.withClient({ purpose: purpose, signal }, (docker) => docker.getContainer(id).export()),
       target,
     );
   } finally {
-    await api.withClient({ purpose: what, acceptedStatuses: [404] }, (docker) => docker.getContainer(id).remove());
+    await api.withClient({ purpose: purpose, acceptedStatuses: [404] }, (docker) => docker.getContainer(id).remove());
   }
 }
 
-async function removeLeftovers(api: DockerApi): Promise<void> {
-  const what = 'remove a container that was left behind';
-  const containers = await api.withClient({ purpose: what }, (docker) =>
+async function removeStaleExportContainers(api: DockerApi): Promise<void> {
+  const purpose = 'remove a container that was left behind';
+  const containers = await api.withClient({ purpose: purpose }, (docker) =>
     docker.listContainers({ all: true, filters: { label: [labelKeys.exported] } }),
   );
-  for (const { Id: id, Created: created } of containers)
-    if (Date.now() - created * 1000 > staleAfterMs)
-      await api.withClient({ purpose: what, acceptedStatuses: [404, 409] }, (docker) =>
+  for (const { Id: id, Created: createdAtSeconds } of containers)
+    if (Date.now() - createdAtSeconds * 1000 > staleAfterMs)
+      await api.withClient({ purpose: purpose, acceptedStatuses: [404, 409] }, (docker) =>
         docker.getContainer(id).remove(),
       );
 }

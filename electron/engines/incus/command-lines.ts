@@ -8,7 +8,7 @@ import { getImageAlias } from './images.ts';
 import { machineOverheadMiB } from './machines.ts';
 import { getSavedInstanceName } from './saved-instance.ts';
 
-const line = (...args: readonly string[]): string => formatShellLine(['incus', ...args]);
+const formatIncusCommand = (...args: readonly string[]): string => formatShellLine(['incus', ...args]);
 
 /** A shell expression that expands to the project's storage pool. */
 const poolExpression = '"$(incus profile device get default root pool)"';
@@ -17,12 +17,12 @@ const poolExpression = '"$(incus profile device get default root pool)"';
  * Formats the command that gives an instance an interface in a lab network. The network's profile stores which bridge
  * it uses.
  */
-const attachLine = (instance: string, network: string, mac: string): string =>
+const formatAttachCommand = (instance: string, network: string, mac: string): string =>
   `incus config device add ${instance} ${network} nic network="$(incus profile get ${network} user.quorate.bridge)" hwaddr=${mac}`;
 
 /**
- * Formats the `incus` shell commands that are equivalent to Quorate's API calls, for showing to users. Each object of a
- * lab is recorded as an Incus profile; see `records.ts`.
+ * Formats the `incus` shell commands that are equivalent to Quorate's API calls, for showing to users. Quorate records
+ * each node and network as an Incus profile (see `records.ts`), which is why these commands create and delete profiles.
  */
 export const incusCommandLines: EngineCommandLines = {
   actions: {
@@ -33,22 +33,31 @@ export const incusCommandLines: EngineCommandLines = {
     pause: ['incus pause {node}'],
     resume: ['incus resume {node}'],
     cut: ['incus config device remove {node} {network}'],
-    reconnect: [attachLine('{node}', '{network}', '{mac}'), 'incus exec {node} -- init address'],
+    reconnect: [formatAttachCommand('{node}', '{network}', '{mac}'), 'incus exec {node} -- init address'],
   },
-  findImage: (tag, vm) => line('image', 'info', getImageAlias(tag, vm)),
-  createNetwork: ({ name }) => line('profile', 'create', name),
-  createNode: createNodeLines,
-  copyFile: (from, to, path) => `${line('file', 'pull', from + path, '-')} | ${line('file', 'push', '-', to + path)}`,
-  removeNode: (node) => line('delete', '--force', node),
-  removeNetwork: (network) => line('profile', 'delete', network),
+  findImage: (tag, vm) => formatIncusCommand('image', 'info', getImageAlias(tag, vm)),
+  createNetwork: ({ name }) => formatIncusCommand('profile', 'create', name),
+  createNode: formatCreateNodeCommands,
+  copyFile: (from, to, path) =>
+    `${formatIncusCommand('file', 'pull', from + path, '-')} | ${formatIncusCommand('file', 'push', '-', to + path)}`,
+  removeNode: (node) => formatIncusCommand('delete', '--force', node),
+  removeNetwork: (network) => formatIncusCommand('profile', 'delete', network),
   removeVolume: (volume) => `incus storage volume delete ${poolExpression} ${volume}`,
   copyVolume: (from, to) => `incus storage volume copy --volume-only ${poolExpression}/${from} ${poolExpression}/${to}`,
   saveDisk: ({ name }, snapshot) =>
-    line('copy', '--instance-only', name, getSavedInstanceName(getSavedVolumeName(name, snapshot))),
-  record: (change, name) => line('profile', change === 'create' ? 'create' : 'delete', name),
+    formatIncusCommand('copy', '--instance-only', name, getSavedInstanceName(getSavedVolumeName(name, snapshot))),
+  record: (change, name) => formatIncusCommand('profile', change === 'create' ? 'create' : 'delete', name),
 };
 
-function createNodeLines({ name, image, memoryMiB, pids, networks, volumes = [], vm }: NodeSpec): readonly string[] {
+function formatCreateNodeCommands({
+  name,
+  image,
+  memoryMiB,
+  pids,
+  networks,
+  volumes = [],
+  vm,
+}: NodeSpec): readonly string[] {
   const options = vm
     ? [
         '--vm',
@@ -61,10 +70,10 @@ function createNodeLines({ name, image, memoryMiB, pids, networks, volumes = [],
       ]
     : ['--config', `limits.memory=${memoryMiB}MiB`, '--config', `limits.processes=${pids}`];
   return [
-    line('profile', 'create', name),
-    line('create', getImageAlias(image, vm), name, '--profile', 'default', '--profile', name, ...options),
+    formatIncusCommand('profile', 'create', name),
+    formatIncusCommand('create', getImageAlias(image, vm), name, '--profile', 'default', '--profile', name, ...options),
     ...(vm ? [`incus config device add ${name} agent disk source=agent:config`] : []),
-    ...networks.map((network) => attachLine(name, network.name, deriveMacAddress(network.address))),
+    ...networks.map((network) => formatAttachCommand(name, network.name, deriveMacAddress(network.address))),
     ...volumes.map(
       (volume) => `incus storage volume create ${poolExpression} ${volume.name}${vm ? ' --type block' : ''}`,
     ),

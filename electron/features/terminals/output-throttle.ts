@@ -1,10 +1,7 @@
-/**
- * The token bucket. `atOnce` is its capacity: the bytes that are shown without delay, however fast they come. `perMs`
- * is its refill rate, which amounts to about two screens of text per frame.
- */
-const budgetBytes = { atOnce: 256 * 1024, perMs: 1024 } as const;
+/** The token bucket. Its refill rate amounts to about two screens of text per frame. */
+const tokenBucket = { atOnce: 256 * 1024, perMs: 1024 } as const;
 
-/** The duration of one display frame. A flood is over after this time without output. */
+/** The duration of one display frame. Throttling ends after a frame without output. */
 const frameMs = 16;
 
 /**
@@ -13,9 +10,9 @@ const frameMs = 16;
  * processor time than producing it does.
  */
 export class OutputThrottle {
-  #remainingBytes: number = budgetBytes.atOnce;
+  #remainingBytes: number = tokenBucket.atOnce;
   #refilledAt = performance.now();
-  #timer: NodeJS.Timeout | null = null;
+  #frameTimer: NodeJS.Timeout | null = null;
   #hasNewOutput = false;
 
   /** @param onFrame called when output that was held back may be shown */
@@ -23,35 +20,35 @@ export class OutputThrottle {
 
   /** Whether output should wait for the next frame. */
   get isThrottling(): boolean {
-    return this.#timer !== null && this.#remainingBytes <= 0;
+    return this.#frameTimer !== null && this.#remainingBytes <= 0;
   }
 
   /** Call this when the program has printed something. */
   recordArrival(): void {
-    if (this.#timer === null) this.#nextFrame();
+    if (this.#frameTimer === null) this.#startFrame();
     else this.#hasNewOutput = true;
   }
 
   recordShown(byteCount: number): void {
-    // A piece can exceed the remaining budget. The debt is capped at one frame, so that the end of a flood does not
-    // delay the next output.
-    this.#remainingBytes = Math.max(-frameMs * budgetBytes.perMs, this.#remainingBytes - byteCount);
+    // A chunk can exceed the remaining bytes. The debt is capped at one frame's refill, so that a burst does not delay
+    // later output.
+    this.#remainingBytes = Math.max(-frameMs * tokenBucket.perMs, this.#remainingBytes - byteCount);
   }
 
   /**
-   * Refills the budget for the elapsed time, and starts a frame's timer. Frames continue for as long as output arrives.
+   * Refills the bucket for the elapsed time, and starts a frame's timer. Frames continue for as long as output arrives.
    */
-  #nextFrame(): void {
+  #startFrame(): void {
     const now = performance.now();
     this.#remainingBytes = Math.min(
-      budgetBytes.atOnce,
-      this.#remainingBytes + (now - this.#refilledAt) * budgetBytes.perMs,
+      tokenBucket.atOnce,
+      this.#remainingBytes + (now - this.#refilledAt) * tokenBucket.perMs,
     );
     this.#refilledAt = now;
     this.#hasNewOutput = false;
-    this.#timer = setTimeout(() => {
-      this.#timer = null;
-      if (this.#hasNewOutput) this.#nextFrame();
+    this.#frameTimer = setTimeout(() => {
+      this.#frameTimer = null;
+      if (this.#hasNewOutput) this.#startFrame();
       this.onFrame();
     }, frameMs);
   }

@@ -12,12 +12,10 @@ export interface TypedResult extends CommandEnd {
   readonly timedOut: boolean;
 }
 
-/**
- * The lines that the typist has typed and that are still running. `ends` collects the result of each command in them.
- */
-interface Typing {
+/** The typist's input that the shell is still running. */
+interface RunningInput {
   readonly ends: CommandEnd[];
-  readonly finish: (status: number | null) => void;
+  readonly finish: (shellStatus: number | null) => void;
 }
 
 /**
@@ -25,9 +23,9 @@ interface Typing {
  */
 export class TerminalTypist {
   readonly commands: ShellCommands;
-  #typing: Typing | null = null;
+  #runningInput: RunningInput | null = null;
 
-  /** @param write sends keys to the shell, and to `commands.input` */
+  /** @param write sends keys to the shell, and reports them to `commandTracker` */
   constructor(
     private readonly write: (keys: Uint8Array) => void,
     onCommand: OnCommand,
@@ -35,66 +33,66 @@ export class TerminalTypist {
   ) {
     this.commands = new ShellCommands(
       (text) => {
-        const typing = this.#typing;
+        const runningInput = this.#runningInput;
         // A command of the user is reported. A command of the typist is only collected.
-        return typing === null ? onCommand(text) : (end) => typing.ends.push(end);
+        return runningInput === null ? onCommand(text) : (end) => runningInput.ends.push(end);
       },
-      (status) => {
-        this.#typing?.finish(status);
+      (shellStatus) => {
+        this.#runningInput?.finish(shellStatus);
         onIdle();
       },
     );
   }
 
   get isIdle(): boolean {
-    return this.#typing === null && this.commands.isIdle;
+    return this.#runningInput === null && this.commands.isIdle;
   }
 
   /** Types lines at the prompt, and resolves with their result at the next prompt. @throws LabError 'cancelled' */
   type(text: string, { timeout: timeoutMs, signal }: TypeOptions): Promise<TypedResult> {
     return new Promise((resolve, reject) => {
-      const cancelled = new LabError('cancelled', 'Cancelled.');
-      if (signal.aborted) return reject(cancelled);
+      const cancellationError = new LabError('cancelled', 'Cancelled.');
+      if (signal.aborted) return reject(cancellationError);
       const ends: CommandEnd[] = [];
-      const stop = () => {
+      const cleanUp = () => {
         clearTimeout(timer);
         signal.removeEventListener('abort', interrupt);
-        this.#typing = null;
+        this.#runningInput = null;
       };
       const interrupt = () => {
-        stop();
+        cleanUp();
         this.write(Buffer.from('\x03')); // Ctrl-C
-        if (signal.aborted) reject(cancelled);
+        if (signal.aborted) reject(cancellationError);
         else resolve({ ...combineCommandEnds(ends, null), timedOut: true });
       };
       const timer = setTimeout(interrupt, timeoutMs);
       signal.addEventListener('abort', interrupt);
-      const finish = (status: number | null) => {
-        stop();
-        resolve({ ...combineCommandEnds(ends, status), timedOut: false });
+      const finish = (shellStatus: number | null) => {
+        cleanUp();
+        resolve({ ...combineCommandEnds(ends, shellStatus), timedOut: false });
       };
-      this.#typing = { ends, finish };
+      this.#runningInput = { ends, finish };
       const pressesEnter = true;
       this.write(Buffer.from(buildKeystrokes(text, pressesEnter)));
     });
   }
 
-  /** Call this when the shell has exited. */
   end(): void {
     this.commands.end();
-    this.#typing?.finish(null);
+    this.#runningInput?.finish(null);
   }
 }
 
 /**
  * Combines the results of several commands into one, with the first failure's exit code.
- * @param status the shell's exit status afterwards, which is the only trace of a syntax error
+ * @param shellStatus the shell's `$?` afterwards, which is used if no command failed. Only it reveals a syntax error.
  */
-export function combineCommandEnds(ends: readonly CommandEnd[], status: number | null): CommandEnd {
+export function combineCommandEnds(ends: readonly CommandEnd[], shellStatus: number | null): CommandEnd {
   const outputs = ends.map(({ output }) => output);
-  const failed = ends.find(({ exitCode }) => exitCode !== 0);
+  const isOutputTooLong = outputs.includes(null);
+  const firstFailure = ends.find(({ exitCode }) => exitCode !== 0);
   return {
-    exitCode: failed === undefined ? status : failed.exitCode,
-    output: outputs.includes(null) ? null : outputs.filter((output) => output !== '').join('\n'),
+    exitCode: firstFailure === undefined ? shellStatus : firstFailure.exitCode,
+    output: isOutputTooLong ? null : outputs.filter((output) => output !== '').join('\n'),
   };
 }

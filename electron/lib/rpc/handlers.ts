@@ -4,7 +4,7 @@ import type { TopicInput, TopicName, TopicValue } from '../../../shared/rpc/topi
 
 /** Receives the output of a terminal, for one attached client. */
 export interface TerminalSink {
-  /** Delivers output. The caller must never have more than `terminalCredit.windowBytes` unacknowledged. */
+  /** Delivers output. At most `terminalCredit.windowBytes` of it may await the client's acknowledgement at any time. */
   data(bytes: Uint8Array): void;
   /** Called once, when the terminal ends. */
   end(error: WireError | null): void;

@@ -7,22 +7,21 @@ import type { Operator, NodeCommandResult } from '../../core/steps/step.ts';
 import { postgresDataFolder } from './commands.ts';
 import { queryEachDatabase } from './each-database.ts';
 
-const tableName = "current_database() || '.' || oid::regclass";
+const tableNameSql = "current_database() || '.' || oid::regclass";
 const fromUnloggedTables = "FROM pg_class WHERE relpersistence = 'u' AND relkind = 'r'";
 /** Lists the unlogged tables that are not empty. It checks the size of the file, which needs no lock on the table. */
-const nonEmptyTablesQuery = `SELECT ${tableName} ${fromUnloggedTables} AND (pg_stat_file(pg_relation_filepath(oid), true)).size > 0`;
+const nonEmptyTablesQuery = `SELECT ${tableNameSql} ${fromUnloggedTables} AND (pg_stat_file(pg_relation_filepath(oid), true)).size > 0`;
 /**
  * Lists the unlogged tables with their files. The catalog is replicated, so every replica knows where they are stored.
  */
-const tableFilesQuery = `SELECT pg_relation_filepath(oid) || ' ' || ${tableName} ${fromUnloggedTables}`;
+const tableFilesQuery = `SELECT pg_relation_filepath(oid) || ' ' || ${tableNameSql} ${fromUnloggedTables}`;
 
 const splitLines = ({ stdout }: NodeCommandResult) => stdout.split('\n').filter((line) => line !== '');
 
 /**
- * Returns the unlogged tables that a primary would lose together with its role, or null if it certainly has none.
- * Unlogged tables are not replicated, and PostgreSQL empties them after a crash and when it starts as a standby. A
- * server that responds is queried, and otherwise its files are read. In the result, `what` describes the loss, and
- * `advice` advises how to avoid it.
+ * Describes the unlogged tables that a primary would lose together with its role, or returns null if it certainly has
+ * none. Unlogged tables are not replicated, and PostgreSQL empties them after a crash and when it starts as a standby.
+ * A server that responds is queried, and otherwise its files are read.
  */
 export async function findUnloggedLoss(
   operator: Operator,
@@ -32,10 +31,13 @@ export async function findUnloggedLoss(
   const replica = findReplica(database, node);
   if (replica === undefined) return null;
   if (!respondsWithRole(database, node)) {
-    const what = await describeLossFromFiles(operator, database, replica);
-    return what === null
+    const description = await describeLossFromFiles(operator, database, replica);
+    return description === null
       ? null
-      : { description: what, advice: `Bring ${node} back first, and save them or \`ALTER TABLE … SET LOGGED\`.` };
+      : {
+          description: description,
+          advice: `Bring ${node} back first, and save them or \`ALTER TABLE … SET LOGGED\`.`,
+        };
   }
   return replica.leads === true ? findUnloggedLossOnPrimary(operator, node) : null;
 }
@@ -43,8 +45,10 @@ export async function findUnloggedLoss(
 /** Like {@link findUnloggedLoss}, for a server that is known to respond as a primary. */
 export async function findUnloggedLossOnPrimary(operator: Operator, node: string): Promise<DataLoss | null> {
   const queryResult = await queryEachDatabase(operator, node, nonEmptyTablesQuery);
-  const what = describeOnlyCopy(node, splitLines(queryResult)) ?? describeFailedSearch(node, queryResult);
-  return what === null ? null : { description: what, advice: 'Keep such a table with `ALTER TABLE … SET LOGGED`.' };
+  const description = describeOnlyCopy(node, splitLines(queryResult)) ?? describeFailedSearch(node, queryResult);
+  return description === null
+    ? null
+    : { description: description, advice: 'Keep such a table with `ALTER TABLE … SET LOGGED`.' };
 }
 
 /**
@@ -54,7 +58,6 @@ export async function findUnloggedLossOnPrimary(operator: Operator, node: string
  * 2. Another server, preferably a primary, lists the unlogged tables, and their files on this node are checked for
  *    content.
  * 3. If that other server is a primary too, this node's data directory is searched for further tables.
- * The replica's `kind` is `gone` if its node does not run, and `stopped` if only its server does not.
  */
 async function describeLossFromFiles(
   operator: Operator,
@@ -65,10 +68,13 @@ async function describeLossFromFiles(
   const readDataFile = (path: string) => tryReadNodeFile(operator, node, `${postgresDataFolder}/${path}`);
   const standbySignal = await readDataFile('standby.signal');
   // A standby has no data in unlogged tables.
-  if (typeof standbySignal === 'string') return null;
+  const isStandby = typeof standbySignal === 'string';
+  if (isStandby) return null;
+  const isNodeDown = kind === 'gone';
+  const isServerDown = isNodeDown || kind === 'stopped';
   // A stopped server only has `postmaster.pid` after a crash, and then its unlogged tables are lost already.
-  if ((kind === 'gone' || kind === 'stopped') && typeof (await readDataFile('postmaster.pid')) === 'string')
-    return null;
+  const hasCrashed = isServerDown && typeof (await readDataFile('postmaster.pid')) === 'string';
+  if (hasCrashed) return null;
   const [listingServer] = database.replicas
     .filter((one) => respondsWithRole(database, one.node))
     .toSorted((a, b) => Number(b.leads) - Number(a.leads));
@@ -87,27 +93,28 @@ async function describeLossFromFiles(
     describeOnlyCopy(node, nonEmptyTables) ??
     describeOnlyCopy(node, unreadableTables, 'may have') ??
     describeFailedSearch(node, queryResult);
-  // If the node is stopped and its files cannot be read, it has to start before it can become a standby. `rejoin` then
-  // queries its server, so no further search is needed here.
-  const isCheckedLater = kind === 'gone' && standbySignal === undefined;
+  // A node that is down and unreadable has to start before it can become a standby. The action `rejoin` then queries
+  // its server, so no further search is needed here.
+  const isUnreadable = standbySignal === undefined;
+  const isCheckedLater = isNodeDown && isUnreadable;
   if (listedLoss !== null || listingServer.leads !== true || isCheckedLater) return listedLoss;
   // The listing server is a primary too, so this node may have created tables that the listing lacks.
-  const unlistedLoss = await tryRead(describeUncataloguedTables(operator, node));
-  return unlistedLoss === undefined ? `${node} may have unlogged tables, since its files cannot be read` : unlistedLoss;
+  const unlistedLoss = await tryRead(describeUnlistedTables(operator, node));
+  const hasSearchFailed = unlistedLoss === undefined;
+  return hasSearchFailed ? `${node} may have unlogged tables, since its files cannot be read` : unlistedLoss;
 }
 
 /**
  * Searches the data directory for unlogged tables that a second primary has created during a split brain, which are
  * missing from the other primary's catalog.
  */
-async function describeUncataloguedTables(operator: Operator, node: string): Promise<string | null> {
+async function describeUnlistedTables(operator: Operator, node: string): Promise<string | null> {
   const listFolder = async (path: string) => (await operator.listFolder(node, `${postgresDataFolder}/${path}`)) ?? [];
   const isEmpty = async (path: string) =>
     (await tryReadNodeFile(operator, node, `${postgresDataFolder}/${path}`)) === '';
   for (const database of (await listFolder('base')).filter((name) => /^\d+$/.test(name)))
     for (const name of await listFolder(`base/${database}`)) {
-      // Each unlogged relation has an initialisation fork (`_init`). That of a table is empty, unlike those of indexes
-      // and sequences.
+      // Each unlogged relation has a file `…_init`. That file is empty for a table, but not for an index or a sequence.
       const file = `base/${database}/${name.replace(/_init$/, '')}`;
       if (name.endsWith('_init') && (await isEmpty(`${file}_init`)) && !(await isEmpty(file)))
         return `${node} has the only copy of an unlogged table (${file})`;

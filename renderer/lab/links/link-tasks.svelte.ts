@@ -13,9 +13,9 @@ const words = labWords.links;
 const maxNodesForPairEntries = 12;
 
 /**
- * Sets and heals the faults of a lab's links, for the side panel, the canvas, menus and the command palette.
- * Only one change runs at a time. Faults are applied by sidecars, so the first change may have to wait while the
- * sidecar image is built. Every change first leaves a past view of the flight recorder.
+ * Sets and heals the faults of a lab's links, for the side panel, the canvas, menus and the command palette. Only one
+ * change runs at a time. Faults are applied by sidecars, so the first change may have to wait while the sidecar image
+ * is built. If the flight recorder shows the past, a change first returns it to the present.
  */
 export class LinkTasks {
   /** The initial partition of the partition dialog, or null while it is closed. */
@@ -24,7 +24,7 @@ export class LinkTasks {
   wantsFocus = $state(false);
   #activeChange = $state.raw<AbortController | null>(null);
   #isHealing = $state(false);
-  #buildLine = $state<string | null>(null);
+  #imageBuildLine = $state<string | null>(null);
 
   constructor(
     private readonly shell: Shell,
@@ -42,26 +42,27 @@ export class LinkTasks {
 
   /** The last output line of the image build that a change is waiting for, or null if it is not waiting for one. */
   get buildLine(): string | null {
-    return this.#buildLine;
+    return this.#imageBuildLine;
   }
 
   /** Whether the lab has link faults that the user can heal. False during an experiment, which heals its own. */
   get canHeal(): boolean {
     const { liveView, name } = this.lab;
-    const isExperiment = liveView?.runId !== null && this.shell.findRun(name)?.kind === 'experiment';
+    const hasActiveRun = liveView?.runId !== null;
+    const isExperiment = hasActiveRun && this.shell.findRun(name)?.kind === 'experiment';
     return liveView !== null && !isExperiment && liveView.networks.some(({ links = [] }) => links.length > 0);
   }
 
   /** Sets or removes the fault of one link. @throws if the backend refuses it */
   set(request: LinkFaultRequest): Promise<void> {
     const { client, name: lab } = this.lab;
-    return this.#apply((signal) => client.call('links.set', buildLinkCallInput(lab, request), signal));
+    return this.#runChange((signal) => client.call('links.set', buildLinkCallInput(lab, request), signal));
   }
 
   /** Creates a partition. @throws if the backend refuses it */
   partition(partition: Partition, scope: LinkFaultScope): Promise<void> {
     const { client, name: lab } = this.lab;
-    return this.#apply((signal) =>
+    return this.#runChange((signal) =>
       client.call('links.partition', buildPartitionCallInput(lab, partition, scope), signal),
     );
   }
@@ -81,21 +82,20 @@ export class LinkTasks {
   };
 
   /** Runs one change of faults, and shows the image build's output meanwhile. Does nothing during another change. */
-  async #apply(call: (signal: AbortSignal) => Promise<unknown>): Promise<void> {
+  async #runChange(call: (signal: AbortSignal) => Promise<unknown>): Promise<void> {
     if (this.#activeChange !== null) return;
     this.lab.past.returnToLive();
     this.#activeChange = new AbortController();
-    const unsubscribe = this.lab.client.subscribe('netImage', {}, (line) => (this.#buildLine = line));
+    const unsubscribe = this.lab.client.subscribe('netImage', {}, (line) => (this.#imageBuildLine = line));
     try {
       await call(this.#activeChange.signal);
     } finally {
       unsubscribe();
       this.#activeChange = null;
-      this.#buildLine = null;
+      this.#imageBuildLine = null;
     }
   }
 
-  /** Opens the dialog for a partition. */
   openPartitionDialog(partition: Partition): void {
     this.lab.past.returnToLive();
     this.dialog = partition;

@@ -10,30 +10,33 @@
   interface Props {
     view: ExperimentView;
     /** The minimum length of the time axis, in milliseconds. */
-    atLeast?: number;
+    minDurationMs?: number;
   }
-  let { view, atLeast = 1000 }: Props = $props();
+  let { view, minDurationMs = 1000 }: Props = $props();
 
   const words = resultWords.experiment.plot;
   let width = $state(0);
-  const plot = $derived(width === 0 ? null : layOutPlot(view, width, atLeast));
+  const plot = $derived(width === 0 ? null : layOutPlot(view, width, minDurationMs));
 
   /** The SVG path of each result's symbol, relative to its centre. Later entries are drawn over earlier ones. */
-  const shapes: Readonly<Record<WritePoint['result'], string>> = {
+  const symbolPaths: Readonly<Record<WritePoint['result'], string>> = {
     refused: 'm-2 0h4',
     acknowledged: 'h0',
     unknown: 'm-2.5 0a2.5 2.5 0 1 0 5 0a2.5 2.5 0 1 0-5 0',
     lost: 'm-2.5-2.5l5 5m0-5l-5 5',
   };
   const legend = $derived([
-    ...(['acknowledged', 'lost', 'unknown', 'refused'] as const).map((kind) => ({ kind, d: `M6 6${shapes[kind]}` })),
+    ...(['acknowledged', 'lost', 'unknown', 'refused'] as const).map((kind) => ({
+      kind,
+      d: `M6 6${symbolPaths[kind]}`,
+    })),
     { kind: 'stale', d: 'M6 2v8' } as const,
     { kind: 'gap', d: 'M0 6h12' } as const,
   ]);
   /** One path for all writes with the same result, because an element for each of thousands of writes would be slow. */
   const pathsByResult = $derived.by(() => {
     const dots = plot?.lanes.flatMap((lane) => lane.dots) ?? [];
-    return Object.entries(shapes).map(([result, shape]) => ({
+    return Object.entries(symbolPaths).map(([result, shape]) => ({
       result,
       d: dots.flatMap(({ x, y, result: dotResult }) => (dotResult === result ? `M${x} ${y}${shape}` : [])).join(''),
     }));
@@ -45,20 +48,23 @@
     <svg width={plot.width} height={plot.height} role="img" aria-label={words.name}>
       {#each plot.faults as { kind, x, y, width: faultWidth, certain }, index (index)}
         {@const shade = kind === 'action' ? 'action' : 'fault'}
-        <!-- The whole fault is shaded once, and the part in which it was certainly in place a second time. -->
+        <!--
+          The translucent shade covers the whole time in which the fault may have been in place. A second layer darkens
+          the part in which it certainly was.
+        -->
         <rect class={shade} {x} {y} width={faultWidth} height={plot.bottom - y} />
         <rect class={shade} x={certain.x} {y} width={certain.width} height={plot.bottom - y} />
       {/each}
       {#each plot.faults as { title, label }, index (index)}
         <text class="name" x={label.x} y={label.y}>{title}</text>
       {/each}
-      {#each plot.lanes as { node, titleY, ticks, stale } (node)}
+      {#each plot.lanes as { node, titleY, ticks, stale: staleReads } (node)}
         <text class="lane" x={plot.left} y={titleY}>{node}</text>
         {#each ticks as { y, label } (label)}
           <line x1={plot.left} x2={plot.right} y1={y} y2={y} />
           <text x={plot.left - 6} y={y + 4} text-anchor="end">{label}</text>
         {/each}
-        <path class="stale" d={stale.map(({ x, y, height }) => `M${x} ${y}v${height}`).join('')} />
+        <path class="stale" d={staleReads.map(({ x, y, height }) => `M${x} ${y}v${height}`).join('')} />
       {/each}
       {#each pathsByResult as { result, d } (result)}<path class={result} {d} />{/each}
       <path

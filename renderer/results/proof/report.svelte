@@ -11,16 +11,17 @@
   interface Props extends ReportProps {
     proof: ProofView;
   }
-  let { proof, earlierResults: before, steps }: Props = $props();
+  let { proof, earlierResults, steps }: Props = $props();
 
-  const afterwards = $derived(proof.changes === null ? [] : [...describeProofRestore(proof), ...proof.changes]);
+  const restoreLines = $derived(proof.changes === null ? [] : [...describeProofRestore(proof), ...proof.changes]);
+  const hasLabChanged = $derived((proof.changes?.length ?? 0) > 0);
 </script>
 
 <div class="table"><ProofTable {proof} isRunning={false} /></div>
-{@render before()}
+{@render earlierResults()}
 <div>
-  <Fold title={resultWords.proof.afterwards} count={afterwards.length} open={(proof.changes?.length ?? 0) > 0}>
-    {#each afterwards as line, index (index)}<p class="t12"><RichText text={line} /></p>{/each}
+  <Fold title={resultWords.proof.afterwards} count={restoreLines.length} open={hasLabChanged}>
+    {#each restoreLines as line, index (index)}<p class="t12"><RichText text={line} /></p>{/each}
   </Fold>
   {@render steps()}
 </div>

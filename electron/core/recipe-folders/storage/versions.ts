@@ -31,10 +31,11 @@ import type { RecipeTestResults } from './test-results.ts';
 const maxPendingUploads = 8;
 
 /**
- * Finds the versions of recipe folders by name, hash or path. A version is the content of a folder at one time,
- * identified by its hash. It can be shipped with Quorate, approved and stored, in a folder, uploaded, or in the labels
- * of a lab. Labels hold only its manifest: recipe.yaml and the digests of the other files.
- * To compile a version is to parse it into a `Recipe`. Files are read lazily, and none of their code runs.
+ * Finds the versions of recipe folders by name, hash or path, and compiles (parses) them lazily. None of their code
+ * runs.
+ * A version is the content of a folder at one time, identified by its hash. Its manifest is its recipe.yaml with the
+ * digests of its other files. A version comes from Quorate's shipped recipes, the store of approved recipes, a folder,
+ * an upload, or the labels of a lab. Labels hold only the manifest.
  */
 export class RecipeFolderVersions {
   /** One object for each hash, so that callers can compare recipes by identity. */
@@ -44,15 +45,15 @@ export class RecipeFolderVersions {
   readonly #foldersByHash = new Map<string, string>();
   readonly #uploads = new Map<string, readonly TarFile[]>();
   /**
-   * The cached hash of each folder, with the fingerprint (`stamp`) for which it is valid. A screen polls the hash
-   * repeatedly, and a folder can be large.
+   * The cached hash of each folder, which is valid while the folder's fingerprint is unchanged. A screen polls the
+   * hash, and a folder can be large.
    */
   readonly #hashesByFolder = new Map<string, { readonly stamp: string; readonly hash: string }>();
   #shippedNames: readonly string[] | undefined;
 
   /**
-   * @param reserved the names of the built-in recipes
-   * @param resources the folder with the shipped recipes, or null for none
+   * @param builtInNames the names of the built-in recipes, which no folder may take
+   * @param shippedRecipesPath null if no recipes are shipped
    */
   constructor(
     private readonly reserved: readonly string[],
@@ -86,7 +87,7 @@ export class RecipeFolderVersions {
     if (this.resources === null || !this.shippedNames().includes(name)) return undefined;
     const known = this.#shippedByName.get(name);
     if (known !== undefined) return known;
-    const { version, problems } = this.#remember(
+    const { version, problems } = this.#intern(
       compileFolder(readRecipeFolder(resolveRecipeFolder(join(this.resources, name)))),
     );
     if (version === null)
@@ -106,17 +107,17 @@ export class RecipeFolderVersions {
     const approval = this.approvalStore.records().approvals.find((one) => one.hash === hash);
     const manifest = approval === undefined ? null : this.approvalStore.readManifest(approval);
     if (approval === undefined || manifest === null) return undefined;
-    return this.#remember(compileRecipe(manifest, this.#chooseReader(approval.name, manifest))).version ?? undefined;
+    return this.#intern(compileRecipe(manifest, this.#chooseParser(approval.name, manifest))).version ?? undefined;
   }
 
   /**
    * Returns the version that a lab was deployed with, from its labels or from another source with the same hash.
-   * @param networks the lab's networks, whose labels hold the manifest: recipe.yaml and the digests of the other files
+   * @param networks the lab's networks, whose labels hold the manifest
    * @throws LabError 'source/unreadable'
    */
   getLabVersion(name: string, hash: string, networks: RecipeNetworks): CompiledVersion {
-    const refuse = (why: string, fix: string) =>
-      new LabError('source/unreadable', `The lab's recipe ${name} cannot be read: ${why}`, {
+    const unreadableError = (reason: string, fix: string) =>
+      new LabError('source/unreadable', `The lab's recipe ${name} cannot be read: ${reason}`, {
         fix: `${fix} Terminals, faults and destroy still work.`,
       });
     let version = this.#versionsByHash.get(hash);
@@ -124,14 +125,14 @@ export class RecipeFolderVersions {
       const manifest = networks
         .map(({ labels }) => parseRecipeManifest(labels[labelKeys.recipeFile], hash))
         .find(Boolean);
-      const compiled = manifest ? this.#remember(compileRecipe(manifest, this.#chooseReader(name, manifest))) : null;
+      const compiled = manifest ? this.#intern(compileRecipe(manifest, this.#chooseParser(name, manifest))) : null;
       const [problem] = compiled?.problems ?? [];
       if (problem !== undefined)
-        throw refuse(formatProblem(problem), 'Another version of Quorate may have deployed it.');
+        throw unreadableError(formatProblem(problem), 'Another version of Quorate may have deployed it.');
       version = compiled?.version ?? this.findByHash(hash) ?? this.findShipped(name);
     }
     if (version?.hash === hash && version.file.name === name) return version;
-    throw refuse(
+    throw unreadableError(
       'the label of its network is missing or damaged.',
       `If you have the folder of version ${shortHash(String(hash))}, add it.`,
     );
@@ -156,10 +157,10 @@ export class RecipeFolderVersions {
   requireValidFolder(path: string): CompiledVersion {
     const { version, problems } = this.loadFolder(path);
     if (version !== null) return version;
-    const [first, ...more] = problems.map(formatProblem);
-    throw new LabError('input/invalid', `The recipe in ${path} has a mistake: ${first}`, {
+    const [firstProblem, ...otherProblems] = problems.map(formatProblem);
+    throw new LabError('input/invalid', `The recipe in ${path} has a mistake: ${firstProblem}`, {
       field: 'recipe',
-      ...(more.length === 0 ? {} : { detail: more.join('\n') }),
+      ...(otherProblems.length === 0 ? {} : { detail: otherProblems.join('\n') }),
       fix: `\`${formatShellLine(['quorate', 'validate', path])}\` explains all of them.`,
     });
   }
@@ -215,48 +216,50 @@ export class RecipeFolderVersions {
 
   /**
    * Describes a version: the result of its last test, and its origin. The origin is `shipped`, `added` to the catalogue
-   * by the user, read from a `folder`, or only known from the labels of a `lab`. A `partial` approval is one that was
-   * given without the files.
+   * by the user, read from a `folder`, or only known from the labels of a `lab`.
    */
   describe(version: CompiledVersion): RecipeVersion {
     const { hash } = version;
     const { approvals } = this.approvalStore.records();
     const approval = approvals.find((one) => one.hash === hash);
     const test = this.tests.find(hash);
-    const tested = test === undefined ? {} : { test };
-    if (this.isShipped(version)) return { hash, origin: 'shipped', ...tested };
+    const testField = test === undefined ? {} : { test };
+    if (this.isShipped(version)) return { hash, origin: 'shipped', ...testField };
     const folder = this.findFolder(version) ?? approval?.folder;
-    const hasFiles = this.wasRead(version) || (approval !== undefined && approval.partial !== true);
+    const wasApprovedWithFiles = approval !== undefined && approval.partial !== true;
+    const hasFiles = this.wasRead(version) || wasApprovedWithFiles;
     const originIfNotAdded = hasFiles ? 'folder' : 'lab';
     const origin = approval?.added ? 'added' : originIfNotAdded;
-    return { hash, origin, ...(folder === undefined ? {} : { folder }), ...tested };
+    return { hash, origin, ...(folder === undefined ? {} : { folder }), ...testField };
   }
 
   /**
-   * Chooses the function that parses a version's recipe.yaml. This is the usual parser unless the version is
-   * superseded, i.e. a released version of a shipped recipe whose scripts can lose data. The labs of such a version get
-   * the current scripts instead, adapted to their old image.
+   * Chooses the function that parses a version's recipe.yaml. Some earlier versions of shipped recipes are
+   * *superseded*, because their scripts can lose data. For those, the function substitutes the current scripts, adapted
+   * to the old image.
    */
-  #chooseReader(name: string, manifest: RecipeManifest): RecipeTextReader {
+  #chooseParser(name: string, manifest: RecipeManifest): RecipeTextReader {
     const { resources } = this;
-    const current = supersededVersionHashes.includes(computeVersionHash(manifest)) ? this.findShipped(name) : undefined;
-    if (current === undefined || resources === null) return readRecipeCached;
+    const isSuperseded = supersededVersionHashes.includes(computeVersionHash(manifest));
+    const shippedVersion = isSuperseded ? this.findShipped(name) : undefined;
+    if (shippedVersion === undefined || resources === null) return readRecipeCached;
     return (text) => {
       const supersededResult = readRecipeCached(text);
+      const oldRecipe = supersededResult.recipe;
       const programs = readHelperPrograms(name, resources);
       return {
         ...supersededResult,
-        recipe: supersededResult.recipe && adaptRecipeToOldImage(current.file, supersededResult.recipe, programs),
+        recipe: oldRecipe === null ? null : adaptRecipeToOldImage(shippedVersion.file, oldRecipe, programs),
       };
     };
   }
 
   #compileWithAllChecks(files: FolderFiles): CompileResult {
-    return this.#remember(compileFolder(files, (text) => checkRecipeFile(text, { reservedNames: this.reserved })));
+    return this.#intern(compileFolder(files, (text) => checkRecipeFile(text, { reservedNames: this.reserved })));
   }
 
   /** Registers a compiled version. If its hash is already known, the result has the known object instead. */
-  #remember(compiled: CompileResult): CompileResult {
+  #intern(compiled: CompileResult): CompileResult {
     if (compiled.version === null) return compiled;
     const version = this.#versionsByHash.get(compiled.version.hash) ?? compiled.version;
     this.#versionsByHash.set(version.hash, version);

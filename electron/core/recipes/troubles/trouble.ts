@@ -11,7 +11,7 @@ type Settings = Readonly<Record<string, Setting>>;
 
 /**
  * Selects nodes by the roles that they had before the first fault step. `follower` is the first follower, `other` is
- * the second, and `entry` is the node through which all clients connect.
+ * the second follower, and `entry` is the node through which all clients connect.
  */
 export type NodeSelector = 'leader' | 'follower' | 'other' | 'followers' | 'all' | 'entry' | `node-${number}`;
 
@@ -19,8 +19,8 @@ export type NodeSelector = 'leader' | 'follower' | 'other' | 'followers' | 'all'
 export const cannotStageExitCode = 77;
 
 /**
- * One step of staging or repairing a trouble: a script, a node action, an action of the recipe, a remedy or a link
- * fault.
+ * One step of staging or repairing a trouble. It acts on the nodes that `on` selects. Most keys are those of
+ * recipe.yaml.
  */
 export type FaultStep = {
   readonly on: NodeSelector;
@@ -37,13 +37,16 @@ export type FaultStep = {
       /** The name of a variable that holds the script's output in later steps. */
       readonly save?: string;
     }
-  | { readonly act: NodeAction }
+  | {
+      /** A change of the nodes' state, such as a kill or a pause. */
+      readonly act: NodeAction;
+    }
   | {
       /** The id of an action of the recipe. An action on the whole lab runs only once. */
       readonly do: string;
       /** The action's settings. The values `$leader`, `$follower` and `$other` become the names of these nodes. */
       readonly with?: Settings;
-      /** Text that a step of the action must report. */
+      /** A text that the report of one of the action's steps must contain. */
       readonly reports?: string;
     }
   | { readonly remedy: 'add-member' | 'remove-member' | 'heal'; readonly force?: true }
@@ -52,7 +55,7 @@ export type FaultStep = {
       /** Applies `fault` to the links to these nodes, in both directions. */
       readonly linkTo: NodeSelector;
       readonly fault: Pick<LinkInput, 'delayMs' | 'loss' | 'port' | 'network'>;
-      /** Only affects packets sent to the nodes of `linkTo`. */
+      /** If set, the fault only affects packets sent to the nodes of `linkTo`. */
       readonly oneWay?: true;
     }
   | {
@@ -75,17 +78,18 @@ export type SequelStep =
     }
   | {
       /**
-       * Checks that the clients on the nodes of `writeOn` can write, and that those on the nodes of `failOn` cannot. Of
-       * the clients that can write, the first one that can list records must also find the earlier writes.
+       * The nodes whose clients must be able to write. The first of these clients that can list records must also find
+       * the earlier writes.
        */
       readonly writeOn: readonly NodeSelector[];
+      /** The nodes whose clients must be unable to write. */
       readonly failOn?: readonly NodeSelector[];
     };
 
 /** An assertion about what Quorate shows. `claims.ts` has the usual ones. */
 export interface TroubleClaim {
   readonly text: string;
-  holds(view: LabView, nodes: (who: NodeSelector) => readonly string[]): boolean;
+  holds(view: LabView, selectNodes: (selector: NodeSelector) => readonly string[]): boolean;
 }
 
 /** The warning that a trouble must cause. Its texts are patterns for `shared/text/matches.ts`. */
@@ -140,10 +144,13 @@ export interface Trouble {
   readonly stage: readonly FaultStep[];
   /** The expected warning. Null if the trouble does no harm, so that the lab has to stay healthy. */
   readonly says: ExpectedWarning | null;
-  /** Set if the product may be unharmed, or may repair itself. `says` then only applies if the lab is not healthy. */
+  /**
+   * Set if the product may be unharmed, or may repair itself. The warning is then only expected if the lab is not
+   * healthy.
+   */
   readonly mayHeal?: true;
   /**
-   * The expected verdict; missing if it depends on the product. In any case, the headline is compared with real writes.
+   * The expected verdict; missing if it depends on the product. The actual verdict is always compared with real writes.
    */
   readonly expect?: ExpectedVerdict | null;
   /** Further assertions that must eventually hold. */
@@ -157,8 +164,8 @@ export interface Trouble {
   /** Steps that check the verdict. They run instead of the repair. */
   readonly sequel?: readonly SequelStep[];
   /**
-   * The manual repair: the steps that a user takes if the warning's advice is text instead of a button. The remedies of
-   * any buttons are applied afterwards.
+   * The steps of a manual repair, for a warning that only gives advice in words. Any remedies that Quorate offers are
+   * run afterwards.
    */
   readonly mend?: readonly FaultStep[];
   /** Set if the repair discards writes, so the guard may refuse it without `force`. */
@@ -171,7 +178,7 @@ export interface Trouble {
 
 /**
  * The scripts of a client that uses the product's own programs, as they are configured on its node. It shares no code
- * with Quorate's observers, so it can contradict them. Exit code 0 means success, or yes.
+ * with Quorate's observers, so it can contradict them. A script exits with 0 if it succeeds or its check passes.
  */
 export interface ClientScripts {
   /** Id of the database that it writes to. */
@@ -181,11 +188,11 @@ export interface ClientScripts {
   readonly user?: string | null;
   /** Runs before the first write. It must be idempotent. */
   readonly prepare?: Script | null;
-  /** Writes record `$n` of the series `$drill`, and exits when that has taken effect. */
+  /** Writes record number `$n` of the series named `$drill`, and exits when that has taken effect. */
   readonly write: Script;
   /** Checks whether the replica on this node has record `$n` of `$drill`. */
   readonly has: Script;
-  /** Prints a line `DRILL N` for each stored write. */
+  /** Prints a line with the series name and the record number for each stored write. */
   readonly list: Script;
   /** Removes the writes of the series `$drill`. */
   readonly remove?: Script;

@@ -5,7 +5,7 @@ export interface StreamChunk<T> {
   readonly end: number;
   /** True if bytes before this chunk are missing from the capture. */
   readonly followsGap: boolean;
-  /** The tag that was passed with the chunk's segment. */
+  /** The caller's data that `push` got with the chunk's segment. */
   readonly tag: T;
 }
 
@@ -21,7 +21,7 @@ export class TcpStream<T> {
   #nextPosition = 0;
   #ackedPosition = 0;
   /** The segments that wait for an earlier one, sorted by position. */
-  readonly #buffered: { readonly start: number; readonly bytes: Buffer; readonly tag: T }[] = [];
+  readonly #bufferedSegments: { readonly start: number; readonly bytes: Buffer; readonly tag: T }[] = [];
 
   /** @param firstSeq the sequence number of position 0 */
   constructor(readonly firstSeq: number) {}
@@ -37,7 +37,7 @@ export class TcpStream<T> {
     const position = this.toPosition(seq);
     return (
       position < this.#nextPosition ||
-      this.#buffered.some(({ start, bytes }) => start <= position && position < start + bytes.length)
+      this.#bufferedSegments.some(({ start, bytes }) => start <= position && position < start + bytes.length)
     );
   }
 
@@ -47,32 +47,32 @@ export class TcpStream<T> {
     if (payload.length === 0 || start + payload.length <= this.#nextPosition) return [];
     // Copy a segment that has to wait, so that it does not retain the larger buffer in which it arrived.
     const bytes = start > this.#nextPosition ? Buffer.from(payload) : payload;
-    const previousIndex = this.#buffered.findLastIndex((segment) => segment.start <= start);
-    this.#buffered.splice(previousIndex + 1, 0, { start, bytes, tag });
-    return this.#release();
+    const previousIndex = this.#bufferedSegments.findLastIndex((segment) => segment.start <= start);
+    this.#bufferedSegments.splice(previousIndex + 1, 0, { start, bytes, tag });
+    return this.#takeReadableChunks();
   }
 
   /**
    * Processes an acknowledgement from the receiver, and returns the chunks that have become readable. Acknowledged
-   * bytes are never retransmitted, so a gap among them is not waited for.
+   * bytes are never retransmitted, so the stream stops waiting for any that the capture has missed.
    */
   acknowledge(ack: number): readonly StreamChunk<T>[] {
     this.#ackedPosition = Math.max(this.#ackedPosition, this.toPosition(ack));
-    return this.#release();
+    return this.#takeReadableChunks();
   }
 
   /**
    * Takes the buffered segments that can be passed on, without bytes that were passed on before. It stops at a gap,
    * unless the receiver has acknowledged the missing bytes or the buffer is full.
    */
-  #release(): readonly StreamChunk<T>[] {
+  #takeReadableChunks(): readonly StreamChunk<T>[] {
     const chunks: StreamChunk<T>[] = [];
-    for (let first = this.#buffered[0]; first !== undefined; first = this.#buffered[0]) {
+    for (let first = this.#bufferedSegments[0]; first !== undefined; first = this.#bufferedSegments[0]) {
       const { start, bytes, tag } = first;
       const followsGap = start > this.#nextPosition;
       const shouldWaitForGap = followsGap && this.#ackedPosition < start && !this.#isFull();
       if (shouldWaitForGap) break;
-      this.#buffered.shift();
+      this.#bufferedSegments.shift();
       const end = start + bytes.length;
       // Skip a segment whose bytes have all been passed on already.
       if (end <= this.#nextPosition) continue;
@@ -83,7 +83,7 @@ export class TcpStream<T> {
   }
 
   #isFull(): boolean {
-    const bytes = this.#buffered.reduce((sum, one) => sum + one.bytes.length, 0);
-    return bytes > outOfOrderLimits.bytes || this.#buffered.length > outOfOrderLimits.segments;
+    const bytes = this.#bufferedSegments.reduce((sum, one) => sum + one.bytes.length, 0);
+    return bytes > outOfOrderLimits.bytes || this.#bufferedSegments.length > outOfOrderLimits.segments;
   }
 }

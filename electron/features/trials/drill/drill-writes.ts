@@ -7,10 +7,7 @@ import type { RowsBySeries } from '../clients/trial-rows.ts';
 import type { SeriesWriter } from '../clients/writer.ts';
 import type { WriteHistory } from '../write-history.ts';
 
-/**
- * Converts a client's writes to the ticks of a drill's chart (one mark for each write), with times relative to the
- * fault.
- */
+/** Converts a client's writes to the samples of a drill's chart, with times relative to the fault. */
 export const toWriteTicks = ({ writes }: WriteHistory, faultAt: Millis): readonly DrillSample[] =>
   writes.map(({ sentAt, endedAt, result }) => ({
     ms: sentAt - faultAt,
@@ -21,7 +18,7 @@ export const toWriteTicks = ({ writes }: WriteHistory, faultAt: Millis): readonl
 /** Counts the acknowledged, failed and lost writes of a drill's clients, for the drill's result. */
 export class DrillWrites {
   #rows: RowsBySeries | null = null;
-  #lost: readonly LostWrite[] | null = null;
+  #lostWrites: readonly LostWrite[] | null = null;
   #checkedAt: Millis | null = null;
 
   constructor(
@@ -30,8 +27,8 @@ export class DrillWrites {
   ) {}
 
   /**
-   * Compares the write histories with the rows that exist. A write that was missing once stays lost, even if a
-   * returning replica has it.
+   * Finds the lost writes, by comparing the write histories with the rows that exist. A write that was missing once
+   * stays lost, even if a returning replica has it.
    */
   check(rows: RowsBySeries, faultAt: Millis): void {
     const findLost = ({ history, series }: Pick<SeriesWriter, 'history' | 'series'>) =>
@@ -40,42 +37,45 @@ export class DrillWrites {
         ms: endedAt - faultAt,
       }));
     const allLost: readonly LostWrite[] = [
-      ...(this.#lost ?? []),
+      ...(this.#lostWrites ?? []),
       ...findLost(this.writer),
       ...this.clients.nodeClients.flatMap((client) =>
         findLost(client).map((write) => ({ ...write, node: client.node })),
       ),
     ];
     // An earlier check may have found the same writes, so remove duplicates.
-    const lost = new Map(allLost.map((write) => [`${write.node} ${write.n}`, write]));
-    this.#lost = [...lost.values()].toSorted((a, b) => a.ms - b.ms || a.n - b.n);
+    const uniqueLost = new Map(allLost.map((write) => [`${write.node} ${write.n}`, write]));
+    this.#lostWrites = [...uniqueLost.values()].toSorted((a, b) => a.ms - b.ms || a.n - b.n);
     this.#rows = rows;
     this.#checkedAt = Date.now();
   }
 
   /**
-   * Returns the counts for the writer (the client that follows the leader) and for each node's client. `unacknowledged`
-   * counts the failed writes whose rows exist nonetheless. That count and `lost` are null until `check` has run.
+   * Returns the counts for the canary and for each node's client. The counts that need the rows are null until
+   * `recordLostWrites` has run.
    * @param faultAt null before the fault
    */
   view(faultAt: Millis | null): Required<Pick<DrillView, 'writes' | 'clients'>> {
     const { history, series } = this.writer;
-    const counts = countWrites(history.writes, this.#rows && (this.#rows.get(series) ?? new Set()));
+    const canaryRows = this.#rows === null ? null : (this.#rows.get(series) ?? new Set<number>());
+    const counts = countWrites(history.writes, canaryRows);
+    const storedDespiteFailure = (counts.unknownPresent ?? 0) + (counts.refusedPresent ?? 0);
     return {
       writes: {
         attempted: history.writes.length,
         acknowledged: counts.acknowledged,
         failed: counts.refused + counts.unknown,
-        lost: this.#lost,
-        unacknowledged: this.#rows && (counts.unknownPresent ?? 0) + (counts.refusedPresent ?? 0),
+        lost: this.#lostWrites,
+        unacknowledged: canaryRows === null ? null : storedDespiteFailure,
         longestGap: faultAt === null ? null : findLongestWriteGap(history, faultAt).length,
         why: history.lastError,
         ...(this.#checkedAt === null ? {} : { checkedAt: this.#checkedAt }),
       },
       clients: this.clients.nodeClients.map(({ node, history: clientHistory }) => {
         const { acknowledged, refused, unknown } = countWrites(clientHistory.writes, null);
-        const lost = this.#lost && this.#lost.filter((write) => write.node === node).length;
-        return { node, acknowledged, refused, unknown, lost };
+        const lostCount =
+          this.#lostWrites === null ? null : this.#lostWrites.filter((write) => write.node === node).length;
+        return { node, acknowledged, refused, unknown, lost: lostCount };
       }),
     };
   }

@@ -7,13 +7,15 @@ import type { ExecResult } from '../../../engines/node-access.ts';
 import { waitForRun } from '../../../lib/rpc/wait-for-run.ts';
 import type { OpenTrials } from '../open-trials.ts';
 
-/** A script of the recipe to run in a node, with any variables in addition to those of its lab and node. */
+/** A script of the recipe to run in a node. */
 export interface ScriptCall {
   readonly text: string;
   readonly user: string | null;
   /**
-   * Decides which variables the script gets. `node`: only the node's, e.g. for a status script. `client`: also the
-   * members, for the test client. `step`: also the leader.
+   * Which variables the script gets:
+   * - `node`: those of its node, e.g. for a status script.
+   * - `client`: those of its node, and the list of members.
+   * - `step`: all of these, and the leader.
    */
   readonly kind: 'node' | 'client' | 'step';
   readonly values?: Readonly<Record<string, string>>;
@@ -24,15 +26,12 @@ export interface RecipeTestBackend {
   readonly client: Pick<BackendClient, 'call' | 'subscribe'>;
   readonly engine: Pick<LabListing, 'list'>;
   readonly openTrials: Pick<OpenTrials, 'write' | 'forget'>;
-  /**
-   * Runs a script in a node, as the recipe's labs do. `timeout` is in milliseconds.
-   * @throws LabError 'node/not-running' | 'cancelled' | 'engine/*'
-   */
+  /** Runs a script in a node. @throws LabError 'node/not-running' | 'cancelled' | 'engine/*' */
   runScript(
     view: LabView,
     node: string,
     script: ScriptCall,
-    limits: { readonly timeout: number; readonly signal: AbortSignal },
+    options: { readonly timeout: number; readonly signal: AbortSignal },
   ): Promise<ExecResult>;
   /** Runs the recipe's `leave` steps for a node, without removing the node. @throws LabError of the step */
   leave(view: LabView, node: string, signal: AbortSignal): Promise<void>;

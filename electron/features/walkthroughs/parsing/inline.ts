@@ -4,13 +4,14 @@ import { parseHtmlTag, type HtmlTag } from './html.ts';
 import { convertImage, convertLink } from './links.ts';
 import type { ParseContext } from './parse-context.ts';
 
-const asText = (words: string): readonly WalkthroughInline[] => [{ type: 'text', text: words }];
+const asText = (text: string): readonly WalkthroughInline[] => [{ type: 'text', text: text }];
 
 /**
  * Converts the inline Markdown of a paragraph, list item or table cell to a walkthrough's inline content. Simple HTML
- * elements such as `<kbd>` become their Markdown equivalents, and other tags are dropped.
+ * elements such as `<kbd>` become their Markdown equivalents.
  * The Markdown parser returns each start tag and end tag as a node of its own. A start tag therefore opens an element,
- * which collects the following content until the matching end tag closes the element.
+ * which collects the following content until its end tag. Nested start tags of the same name and unmatched end tags are
+ * ignored.
  */
 export function parseInlineContent(
   nodes: readonly PhrasingContent[],
@@ -19,21 +20,22 @@ export function parseInlineContent(
   /** The stack of open HTML elements, each with its content so far. */
   const openElements: { readonly tag: HtmlTag; readonly content: WalkthroughInline[] }[] = [];
   const topLevel: WalkthroughInline[] = [];
-  const add = (parts: readonly WalkthroughInline[]) => (openElements.at(-1)?.content ?? topLevel).push(...parts);
+  const appendContent = (parts: readonly WalkthroughInline[]) =>
+    (openElements.at(-1)?.content ?? topLevel).push(...parts);
   for (const node of nodes) {
     const tag = node.type === 'html' ? parseHtmlTag(node.value, context.markdown) : null;
     const innermost = openElements.at(-1);
     const isAlreadyOpen = openElements.some((element) => element.tag.name === tag?.name);
-    if (tag === null) add(convertMarkdownNode(node, context));
-    else if (tag.name === 'img') add(convertImage(tag.attribute('src') ?? '', tag.attribute('alt') ?? ''));
+    if (tag === null) appendContent(convertMarkdownNode(node, context));
+    else if (tag.name === 'img') appendContent(convertImage(tag.attribute('src') ?? '', tag.attribute('alt') ?? ''));
     else if (!Object.hasOwn(inlineTypeByTag, tag.name)) {
-      // A tag that can stand within a word is dropped. Any other, such as `<br>`, becomes a space.
-      const canBeWithinWord = /^(?:su[bp]|span|u|wbr)$/.test(tag.name);
-      add(canBeWithinWord ? [] : asText(' '));
+      // This tag has no Markdown equivalent. It becomes a space, unless a space could split a word.
+      const mayOccurWithinWord = /^(?:su[bp]|span|u|wbr)$/.test(tag.name);
+      appendContent(mayOccurWithinWord ? [] : asText(' '));
     } else if (!tag.closes && !isAlreadyOpen) openElements.push({ tag, content: [] });
     else if (tag.closes && innermost?.tag.name === tag.name) {
       openElements.pop();
-      add(convertHtmlElement(innermost.tag, innermost.content, node, context));
+      appendContent(convertHtmlElement(innermost.tag, innermost.content, node, context));
     }
   }
   // The content of elements that were never closed is kept, without their formatting.

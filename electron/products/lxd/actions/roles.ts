@@ -48,15 +48,20 @@ export function roleActions(dialect: LxdDialect): readonly RecipeAction[] {
           },
         ],
       },
-      check: (lab) => void readDomainSetting(lab),
-      plan: (lab) => {
-        const { node } = lab;
-        const peer = chooseCommandNode(lab);
+      check: (actionRequest) => void readDomainSetting(actionRequest),
+      plan: (actionRequest) => {
+        const { node } = actionRequest;
+        const commandNode = chooseCommandNode(actionRequest);
         return [
           commandsStep('edit', `Set the failure domain of ${node}`, [
-            editDomain(dialect, peer, getMemberName(lab.view, node), readDomainSetting(lab)),
+            buildEditDomainCommands(
+              dialect,
+              commandNode,
+              getMemberName(actionRequest.view, node),
+              readDomainSetting(actionRequest),
+            ),
           ]),
-          commandsStep('list', 'List the members', [[lxdClientCommand(dialect, peer, 'cluster', 'list')]]),
+          commandsStep('list', 'List the members', [[lxdClientCommand(dialect, commandNode, 'cluster', 'list')]]),
         ];
       },
     }),
@@ -80,7 +85,7 @@ export function roleActions(dialect: LxdDialect): readonly RecipeAction[] {
           },
         ],
       },
-      plan: (lab) => planRoleHandover(dialect, lab),
+      plan: (actionRequest) => planRoleHandover(dialect, actionRequest),
     }),
   ];
 }
@@ -89,16 +94,21 @@ export function roleActions(dialect: LxdDialect): readonly RecipeAction[] {
  * Builds `show | sed | edit` to set a failure domain, as in LXD's documentation, because LXD 5.0 has no command that
  * sets a single property.
  */
-function editDomain(dialect: LxdDialect, peer: string, member: string, domain: string): readonly NodeCommand[] {
-  const capture = (name: string) => ({ name, secret: false });
+function buildEditDomainCommands(
+  dialect: LxdDialect,
+  commandNode: string,
+  member: string,
+  domain: string,
+): readonly NodeCommand[] {
+  const captureOutputAs = (name: string) => ({ name, secret: false });
   return [
-    { ...lxdClientCommand(dialect, peer, 'cluster', 'show', member), capture: capture('member') },
+    { ...lxdClientCommand(dialect, commandNode, 'cluster', 'show', member), capture: captureOutputAs('member') },
     {
-      ...on(peer, 'sed', `s/^failure_domain: .*/failure_domain: "${domain}"/`),
+      ...on(commandNode, 'sed', `s/^failure_domain: .*/failure_domain: "${domain}"/`),
       stdin: [{ captured: 'member' }],
-      capture: capture('edited'),
+      capture: captureOutputAs('edited'),
     },
-    { ...lxdClientCommand(dialect, peer, 'cluster', 'edit', member), stdin: [{ captured: 'edited' }] },
+    { ...lxdClientCommand(dialect, commandNode, 'cluster', 'edit', member), stdin: [{ captured: 'edited' }] },
   ];
 }
 
@@ -119,11 +129,11 @@ function readDomainSetting({ settings }: Pick<ActionRequest, 'settings'>): strin
  * Plans stopping a voter, and waiting until another member has its vote. Refuses a non-voter, and a voter that the
  * majority needs.
  */
-function planRoleHandover(dialect: LxdDialect, lab: NodeActionRequest) {
-  const { node } = lab;
-  const peer = chooseCommandNode(lab, node);
-  const { view } = lab;
-  const quorum = requireKnownQuorum(lab, dialect);
+function planRoleHandover(dialect: LxdDialect, actionRequest: NodeActionRequest) {
+  const { node } = actionRequest;
+  const commandNode = chooseCommandNode(actionRequest, node);
+  const { view } = actionRequest;
+  const quorum = requireKnownQuorum(actionRequest, dialect);
   const votersBefore = listVoters(view);
   if (!votersBefore.includes(node)) {
     throw new LabError('input/invalid', `${node} has no vote that another member could take over.`, {
@@ -137,28 +147,28 @@ function planRoleHandover(dialect: LxdDialect, lab: NodeActionRequest) {
       fix: 'Add members, or start those that are down.',
     });
   }
-  const listCommand = lxdClientCommand(dialect, peer, 'cluster', 'list');
+  const listCommand = lxdClientCommand(dialect, commandNode, 'cluster', 'list');
   return [
     commandsStep('before', 'List the members', [[listCommand]]),
-    commandsStep('stop', `Stop ${node}`, [stopOrKillDaemon(dialect, node, lab.settings.how === 'kill')], {
+    commandsStep('stop', `Stop ${node}`, [stopOrKillDaemon(dialect, node, actionRequest.settings.how === 'kill')], {
       ...withUndoCommands(startLxdDaemon(dialect, node)),
     }),
-    voteTakeoverStep(lab, node, votersBefore, listCommand),
+    voteTakeoverStep(actionRequest, node, votersBefore, listCommand),
     commandsStep('after', 'List the members', [[listCommand]]),
   ];
 }
 
 /**
- * Returns the step that waits until another member leads and, if there is a running non-voter, until one has taken over
- * the vote of `node`.
+ * Returns the step that waits until a member other than `node` leads. If a non-voter is running, the step also waits
+ * until the vote of `node` has been taken over.
  */
 function voteTakeoverStep(
-  lab: ActionRequest,
+  actionRequest: ActionRequest,
   node: string,
   votersBefore: readonly string[],
   listCommand: NodeCommand,
 ): StepOf<'wait'> {
-  const { found, view } = lab;
+  const { found, view } = actionRequest;
   const otherRunningNodes = found.nodes
     .filter((container) => container.state === 'running' && container.node !== node)
     .map((container) => container.node);
@@ -175,10 +185,10 @@ function voteTakeoverStep(
     unmet: (currentView) => {
       const leader = findDqliteQuorum(currentView)?.leader ?? null;
       if (leader === null || leader === node) return 'no other member leads yet';
-      if (nonVoters.length === 0 || listNewVoters(currentView).length > 0) return null;
+      const canVoteMove = nonVoters.length > 0;
+      if (!canVoteMove || listNewVoters(currentView).length > 0) return null;
       return `${nonVoters.join(', ')} ${nonVoters.length === 1 ? 'has' : 'have'} no vote yet`;
     },
-    // The result that the step reports once the wait is over.
     describeResult: (currentView) => {
       const newVoters = listNewVoters(currentView);
       if (newVoters.length === 0)

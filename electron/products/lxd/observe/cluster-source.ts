@@ -16,10 +16,10 @@ const eventDebounceMs = 50;
 export interface ClusterSourceOptions {
   readonly sources: LxdSources;
   readonly now: () => Millis;
-  /** Returns the members whose API responds, the best one first. */
+  /** Returns the daemons whose API responds, the best one first. */
   readonly members: () => readonly DaemonSource[];
   /**
-   * Returns the members that have opened the global database, and whose dqlite server is steady: it has reported the
+   * Returns the daemons that have opened the global database, and whose dqlite server is steady: it has reported the
    * same leader twice in a row.
    */
   readonly steadyMembers: () => readonly DaemonSource[];
@@ -36,12 +36,12 @@ export interface GlobalDatabaseContents {
 }
 
 /**
- * Returns the members that know a leader, or all if none does. A request to a member without a leader hangs, even if
+ * Returns the daemons that know a leader, or all if none does. A request to a daemon without a leader hangs, even if
  * the others work.
  */
-function preferMembersWithLeader(members: readonly DaemonSource[]): readonly DaemonSource[] {
-  const membersWithLeader = members.filter(({ dqlite }) => dqlite !== null && dqlite.leader !== null);
-  return membersWithLeader.length > 0 ? membersWithLeader : members;
+function preferDaemonsWithLeader(members: readonly DaemonSource[]): readonly DaemonSource[] {
+  const daemonsWithLeader = members.filter(({ dqlite }) => dqlite !== null && dqlite.leader !== null);
+  return daemonsWithLeader.length > 0 ? daemonsWithLeader : members;
 }
 
 /**
@@ -56,40 +56,40 @@ export class ClusterSource {
   #shouldPollMembers = false;
 
   constructor({ sources, now, members, steadyMembers, onChange }: ClusterSourceOptions) {
-    const query = (node: DaemonSource, request: DaemonRequest) => requestDaemon(node.sockets, sources.socket, request);
+    const sendRequest = (daemon: DaemonSource, request: DaemonRequest) =>
+      requestDaemon(daemon.sockets, sources.socket, request);
     this.members = new ClusterQuery({
       now,
       onChange,
-      nodes: () => preferMembersWithLeader(members()),
+      nodes: () => preferDaemonsWithLeader(members()),
       source: `GET /1.0/cluster/members`,
       timing: { intervalMs: 1000, idleIntervalMs: 4000, timeoutMs: 2000, retryDelayMs: 1000 },
-      query: async (node, timeoutMs) =>
-        readClusterMembers(await query(node, { path: '/1.0/cluster/members?recursion=1', timeoutMs })),
+      query: async (daemon, timeoutMs) =>
+        readClusterMembers(await sendRequest(daemon, { path: '/1.0/cluster/members?recursion=1', timeoutMs })),
     });
-    // The global database is only queried on members whose dqlite server is steady. While LXD reconfigures that server,
-    // during a bootstrap or a join, an SQL query can deadlock the daemon on `Gateway.lock` (lxd/cluster/gateway.go of
-    // LXD 5.0).
+    // Only query steady daemons. While LXD reconfigures a dqlite server, during a bootstrap or a join, an SQL query can
+    // deadlock its daemon on `Gateway.lock` (lxd/cluster/gateway.go of LXD 5.0).
     this.contents = new ClusterQuery({
       now,
       onChange,
       nodes: steadyMembers,
       source: `${sources.admin} sql global`,
       timing: { intervalMs: 2000, idleIntervalMs: 6000, timeoutMs: 3000, retryDelayMs: 2000 },
-      query: async (node, timeoutMs) => {
-        const response = await query(node, { path: '/internal/sql', body: globalQuery, timeoutMs });
+      query: async (daemon, timeoutMs) => {
+        const response = await sendRequest(daemon, { path: '/internal/sql', body: globalQuery, timeoutMs });
         const rows = groupResultsByTable(parseSqlResults(response));
-        return { rows, statuses: rows.instances.length === 0 ? {} : await fetchStatuses(node, timeoutMs) };
+        return { rows, statuses: rows.instances.length === 0 ? {} : await fetchStatuses(daemon, timeoutMs) };
       },
     });
     // For this request, the queried member contacts all others, so a single hanging member can make the request time
     // out. The statuses are then left empty.
     const fetchStatuses = async (
-      node: DaemonSource,
+      daemon: DaemonSource,
       timeoutMs: number,
     ): Promise<GlobalDatabaseContents['statuses']> => {
       try {
         return readInstanceStatuses(
-          await query(node, { path: '/1.0/instances?recursion=1&all-projects=true', timeoutMs }),
+          await sendRequest(daemon, { path: '/1.0/instances?recursion=1&all-projects=true', timeoutMs }),
         );
       } catch (error) {
         if (!(error instanceof LabError)) throw error;

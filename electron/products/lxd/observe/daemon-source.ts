@@ -23,24 +23,14 @@ import { readRaftMetadata, type RaftMetadata } from './raft-metadata.ts';
 import type { LxdSources } from './sources.ts';
 import { tryRead } from '../../../core/recipes/losses.ts';
 
-/**
- * The intervals and timeouts for polling a daemon.
- * - `interval`: between two polls.
- * - `steadyInterval`: the longer interval while the daemon serves requests and its dqlite server has a stable leader.
- *   That server is polled frequently on its own, which reveals a hang.
- * - `standaloneInterval`: the shorter interval for a daemon without a dqlite server. With `standaloneResponse`, it
- *   detects a hang in less than 2 s.
- * - `nodeResponse`: the timeout for the first response of the node itself, so that a busy engine is not mistaken for a
- *   daemon that hangs.
- * - `firstResponse`: the timeout for the daemon's first response.
- * - `response`, `standaloneResponse`: the timeout for later responses, with and without a dqlite server.
- * - `file`: the timeout for reading a file, and for the request of the version.
- * - `command`: the timeout for running a command.
- */
+/** The intervals and timeouts for polling a daemon. */
 const timingMs = {
   interval: 1000,
+  /** A daemon with a stable dqlite leader needs fewer polls, because polling its dqlite server reveals a hang. */
   steadyInterval: 2500,
+  /** Without a dqlite server, this interval and `standaloneTimeout` detect a hang in less than 2 s. */
   standaloneInterval: 500,
+  /** Generous, so that a busy engine is not mistaken for a daemon that hangs. */
   nodeResponse: 10_000,
   firstResponse: 4000,
   response: 2000,
@@ -52,8 +42,8 @@ const timingMs = {
 const startupGraceMs = 5000;
 
 /**
- * Without quorum, for example, a request for the daemon's version only times out. So until the version is known, only
- * one in this many polls requests it.
+ * The request for the daemon's version can time out again and again, e.g. without quorum. So only one in this many
+ * polls makes it, until the version is known.
  */
 const pollsPerVersionRequest = 20;
 const serverInfoSchema = v.object({ environment: v.object({ server_version: v.string() }) });
@@ -79,13 +69,9 @@ export interface DaemonSourceOptions extends SourceOptions {
  * - The global database is replicated by the daemon's dqlite server, whose term and vote are in its Raft metadata
  *   files.
  *
- * Each poll queries the local database, checks whether the daemon is ready, and reads the Raft metadata. If the daemon
- * does not respond, the local database is read once from its file. After each poll, the connections to the dqlite
- * server and to the event stream are opened or closed as needed. When either connection is lost, the daemon is polled
- * immediately.
- *
- * Inherited members: `answers` is true if the daemon responds, `asking` while the initial poll is pending, and `open`
- * while the source is neither paused nor closed.
+ * Each poll queries the local database, checks whether the daemon is ready, and reads the Raft metadata. After each
+ * poll, the connections to the dqlite server and to the event stream are opened or closed as needed. When either
+ * connection is lost, the daemon is polled immediately.
  */
 export class DaemonSource extends PolledSource {
   /**
@@ -93,22 +79,22 @@ export class DaemonSource extends PolledSource {
    * container.
    */
   version: string | null = null;
-  readonly #dqlite: DqliteSource;
+  readonly #dqliteSource: DqliteSource;
   readonly #events: LifecycleEvents;
-  #absent = false;
+  #hasNoListener = false;
   #versionAttempts = 0;
   /** Whether the local database has been read from its file since the daemon stopped responding. */
-  #hasReadFile = false;
+  #hasReadLocalDatabaseFile = false;
   /** Whether the daemon has reported that it is ready. It is only reset when the daemon stops responding. */
   #isReady = false;
-  #servedAt: Millis | null = null;
+  #lastServedAt: Millis | null = null;
   /**
    * Whether the daemon's log says that it waits for the upgrade of other members. It stays true until the daemon exits.
    */
   #waitsForUpgrade = false;
   /** The contents of the local database, or null until they are read. */
   #localDatabase: LocalDatabaseFacts | null = null;
-  #metadata: RaftMetadata | null = null;
+  #raftMetadata: RaftMetadata | null = null;
   /** The status of the dqlite server. It is only updated once the matching Raft metadata has been read. */
   #dqliteStatus: DqliteStatus | null = null;
 
@@ -116,11 +102,11 @@ export class DaemonSource extends PolledSource {
     const { sockets, sources, now, onEvent } = options;
     super(now);
     const pollNow = () => void this.poll();
-    this.#dqlite = new DqliteSource({
+    this.#dqliteSource = new DqliteSource({
       sockets,
       sources,
       now,
-      onChange: () => void this.#dqliteChanged(),
+      onChange: () => void this.#onDqliteChange(),
       onTrouble: pollNow,
     });
     const onLifecycleEvent = (action: string | null) => {
@@ -140,7 +126,7 @@ export class DaemonSource extends PolledSource {
 
   /** Whether nothing listens on the daemon's socket. */
   get absent(): boolean {
-    return this.#absent;
+    return this.#hasNoListener;
   }
 
   /**
@@ -162,7 +148,7 @@ export class DaemonSource extends PolledSource {
 
   /** When the daemon last served API requests, or null if it never did. */
   get servedAt(): Millis | null {
-    return this.#servedAt;
+    return this.#lastServedAt;
   }
 
   /**
@@ -170,7 +156,7 @@ export class DaemonSource extends PolledSource {
    * hang first.
    */
   get databaseAnswers(): boolean {
-    return this.answers && !this.#dqlite.isLate;
+    return this.answers && !this.#dqliteSource.isLate;
   }
 
   /**
@@ -197,7 +183,7 @@ export class DaemonSource extends PolledSource {
    * fallback: its dqlite server receives no log, but LXD's heartbeats still update its local database.
    */
   get raft(): readonly RaftNode[] | null {
-    const servers = this.#dqlite.status?.servers;
+    const servers = this.#dqliteSource.status?.servers;
     if (servers?.some(({ address }) => this.#isOwnAddress(address)) === true) return servers;
     return this.#localDatabase?.raft ?? null;
   }
@@ -208,7 +194,7 @@ export class DaemonSource extends PolledSource {
   }
 
   get metadata(): RaftMetadata | null {
-    return this.#metadata;
+    return this.#raftMetadata;
   }
 
   /** The node's own entry in the list of Raft servers, or null if there is none. */
@@ -226,13 +212,14 @@ export class DaemonSource extends PolledSource {
 
   /** True once the initial poll is over and, if the daemon responds, the first result of its dqlite server is known. */
   override get settled(): boolean {
-    const isDqliteSettled = this.#dqlite.settled && (this.#dqlite.status === null || this.#dqliteStatus !== null);
+    const isDqliteSettled =
+      this.#dqliteSource.settled && (this.#dqliteSource.status === null || this.#dqliteStatus !== null);
     return !this.asking && (!this.answers || isDqliteSettled);
   }
 
   override close(): void {
     super.close();
-    this.#dqlite.follow(null);
+    this.#dqliteSource.follow(null);
     this.#events.follow(false);
   }
 
@@ -240,7 +227,8 @@ export class DaemonSource extends PolledSource {
     const { sockets, sources, now } = this.options;
     // The initial poll reads files first, to wait until the node itself responds. That wait then does not count against
     // the daemon's timeout.
-    if (this.asking) await this.#readMetadata(timingMs.nodeResponse);
+    const isInitialPoll = this.asking;
+    if (isInitialPoll) await this.#readMetadata(timingMs.nodeResponse);
     try {
       const isStandalone = this.self === null;
       const laterTimeoutMs = isStandalone ? timingMs.standaloneResponse : timingMs.response;
@@ -253,8 +241,8 @@ export class DaemonSource extends PolledSource {
       this.#localDatabase = readLocalFacts(response);
       const isReady = this.#isReady || (await this.#queryReady());
       if (isReady) this.version ??= await this.#queryVersion();
-      // `#isReady` is set only after the version request. Otherwise a view built during that request would see `serves`
-      // as true while `servedAt` is still null.
+      // Set `#isReady` only after the version request. Otherwise a view built during that request would see `isServing`
+      // as true while `lastServedAt` is still null.
       this.#isReady ||= isReady;
       const isUnreadyMember = !this.#isReady && this.self !== null;
       if (isUnreadyMember && !this.#waitsForUpgrade) {
@@ -272,8 +260,8 @@ export class DaemonSource extends PolledSource {
   }
 
   protected afterPoll(): void {
-    this.#updateSubscriptions();
-    this.#report();
+    this.#updateConnections();
+    this.#reportIfChanged();
   }
 
   protected getPollIntervalMs(): number {
@@ -283,9 +271,9 @@ export class DaemonSource extends PolledSource {
 
   #markResponsive(): void {
     this.recordResponse();
-    if (this.#isReady) this.#servedAt = this.lastAnswerAt;
-    this.#absent = false;
-    this.#hasReadFile = false;
+    if (this.#isReady) this.#lastServedAt = this.lastAnswerAt;
+    this.#hasNoListener = false;
+    this.#hasReadLocalDatabaseFile = false;
   }
 
   /** Whether the daemon is ready. It rejects `/internal/ready` until it serves requests. */
@@ -316,19 +304,19 @@ export class DaemonSource extends PolledSource {
   /** Records that the daemon is stopped or hangs, and reads its local database from the file, once per outage. */
   async #markUnresponsive(error: LabError): Promise<void> {
     this.recordNoResponse();
-    const absent = error.reason === 'no-listener';
-    // Read the file again when the daemon changes between stopped and hanging, because it may have been edited before a
-    // start.
-    if (absent !== this.#absent) this.#hasReadFile = false;
-    this.#absent = absent;
+    const hasNoListener = error.reason === 'no-listener';
+    // The file may be edited while the daemon is stopped, so read it again whenever the daemon changes between stopped
+    // and hanging.
+    if (hasNoListener !== this.#hasNoListener) this.#hasReadLocalDatabaseFile = false;
+    this.#hasNoListener = hasNoListener;
     this.#isReady = false;
-    if (absent) this.#waitsForUpgrade = false;
-    this.#report();
+    if (hasNoListener) this.#waitsForUpgrade = false;
+    this.#reportIfChanged();
     const { engine, nodeId, sources, since, now } = this.options;
-    if (this.#hasReadFile || !this.open) return;
+    if (this.#hasReadLocalDatabaseFile || !this.open) return;
     const hasNodeJustStarted = now() - (since ?? 0) < startupGraceMs;
     if (hasNodeJustStarted) return;
-    this.#hasReadFile = true;
+    this.#hasReadLocalDatabaseFile = true;
     // The local database contains the Raft servers that the daemon knew. It is an SQLite file, so reading it takes a
     // command.
     try {
@@ -348,16 +336,16 @@ export class DaemonSource extends PolledSource {
     const read = (name: string) =>
       readNodeFile(sockets, `file:${sources.globalDatabase}/${name}`, timeoutMs).catch(() => null);
     const metadata = readRaftMetadata(await Promise.all(['metadata1', 'metadata2'].map(read)));
-    if (metadata !== null) this.#metadata = metadata;
+    if (metadata !== null) this.#raftMetadata = metadata;
   }
 
   /** Starts or stops the dqlite connection and the event stream, according to the daemon's state. */
-  #updateSubscriptions(): void {
+  #updateConnections(): void {
     const ownServer = this.answers
       ? (this.#localDatabase?.raft.find(({ address }) => this.#isOwnAddress(address)) ?? null)
       : null;
     if (ownServer === null) this.#dqliteStatus = null;
-    this.#dqlite.follow(ownServer === null ? null : this.#toIpAddress(ownServer.address));
+    this.#dqliteSource.follow(ownServer === null ? null : this.#toIpAddress(ownServer.address));
     this.#events.follow(this.serves);
   }
 
@@ -384,15 +372,15 @@ export class DaemonSource extends PolledSource {
    * Handles a new status of the dqlite server. A new leader often comes with a new term, so the metadata is read first
    * and both are reported together. The loss of the status is reported immediately.
    */
-  async #dqliteChanged(): Promise<void> {
-    if (this.#dqlite.status === null) this.#dqliteStatus = null;
+  async #onDqliteChange(): Promise<void> {
+    if (this.#dqliteSource.status === null) this.#dqliteStatus = null;
     else if (this.open) await this.#readMetadata();
-    this.#dqliteStatus = this.#dqlite.status;
-    this.#report();
+    this.#dqliteStatus = this.#dqliteSource.status;
+    this.#reportIfChanged();
   }
 
   /** Calls `onChange` if anything that this source exposes has changed since the last report. */
-  #report(): void {
+  #reportIfChanged(): void {
     if (this.closed) return;
     const { answers, databaseAnswers, absent, serves, hasGlobalDatabase, settled, raft, dqlite, metadata } = this;
     const state = [answers, databaseAnswers, absent, serves, hasGlobalDatabase, settled];

@@ -11,14 +11,17 @@ import { getRaftClientSocket, raftDatabases, raftServices } from './commands.ts'
 import { hasRaftServers } from './servers.ts';
 
 const currentVersion = '25.03';
-/** The setting that pins an ovn-controller: it then keeps its flows unchanged while ovn-northd has another version. */
+/**
+ * The setting that pins an ovn-controller: it then leaves its flows unchanged while its version differs from that of
+ * ovn-northd.
+ */
 const pinKey = 'ovn-match-northd-version';
 
-const programs = { central: 'ovn-northd', chassis: 'ovn-controller' } as const;
+const programByPart = { central: 'ovn-northd', chassis: 'ovn-controller' } as const;
 /** A part of OVN that is upgraded on its own: the databases with northd (`central`), or ovn-controller (`chassis`). */
-type Part = keyof typeof programs;
+type Part = keyof typeof programByPart;
 
-const packages: Readonly<Record<Part, readonly string[]>> = {
+const packagesByPart: Readonly<Record<Part, readonly string[]>> = {
   central: ['ovn-central'],
   chassis: ['openvswitch-switch', 'ovn-host'],
 };
@@ -60,22 +63,16 @@ const parameters: readonly Parameter[] = [
 /** Lists the nodes on which this part of OVN is not known to have the current version. */
 function listOutdatedNodes({ view, request }: ActionRequest, part: Part): readonly string[] {
   const nodes = (view?.nodes ?? []).filter(({ name }) => part === 'chassis' || hasRaftServers(request, name));
-  return nodes.filter(({ versions }) => !isRelease(versions?.[programs[part]], currentVersion)).map(({ name }) => name);
+  return nodes
+    .filter(({ versions }) => !isRelease(versions?.[programByPart[part]], currentVersion))
+    .map(({ name }) => name);
 }
 
 const hasOldSchema = (view: LabView | null) =>
   view?.warnings.some(({ code }) => code === 'database/old-schema') === true;
 
-/**
- * Works out what an upgrade of one node with these settings does.
- * - `parts`: the parts to install.
- * - `olderServers`: the nodes whose central part is still outdated afterwards.
- * - `olderControllers`: the nodes whose chassis part is still outdated afterwards.
- * - `upgradesCentral`: whether this node has a central part, and that part is selected.
- * - `convertsSchemas`: whether the databases are converted to the newer schemas.
- * - `pinsControllers`: whether the older controllers are pinned.
- */
-function planUpgradeWork(actionRequest: NodeActionRequest) {
+/** Works out what an upgrade of one node with these settings does. */
+function decideUpgradeScope(actionRequest: NodeActionRequest) {
   const { node, settings, request } = actionRequest;
   const selectedParts = (['central', 'chassis'] as const).filter((part) =>
     ['both', part].includes(String(settings['part'])),
@@ -93,11 +90,11 @@ function planUpgradeWork(actionRequest: NodeActionRequest) {
 }
 
 /**
- * Builds the command that installs the newer packages of these parts. A single part needs `--force-depends`: Debian's
- * packages on one node require the same version of each other, which the parts of a real site need not have.
+ * Builds the command that installs the newer packages of these parts. Debian's packages require each other in the same
+ * version, so installing only one part needs `--force-depends`.
  */
 const buildInstallCommand = (node: string, parts: readonly Part[]): NodeCommand => {
-  const files = ['openvswitch-common', 'ovn-common', ...parts.flatMap((part) => packages[part])];
+  const files = ['openvswitch-common', 'ovn-common', ...parts.flatMap((part) => packagesByPart[part])];
   const options = parts.length === 1 ? ' --force-depends' : '';
   return on(
     node,
@@ -111,8 +108,8 @@ const buildInstallCommand = (node: string, parts: readonly Part[]): NodeCommand 
 function planUpgradeSteps(actionRequest: NodeActionRequest): readonly Step[] {
   refuseUnsafeRestart(actionRequest);
   const { node, view } = actionRequest;
-  const { parts, olderControllers, convertsSchemas, pinsControllers } = planUpgradeWork(actionRequest);
-  const runningControllers = olderControllers.filter((one) =>
+  const { parts, olderControllers, convertsSchemas, pinsControllers } = decideUpgradeScope(actionRequest);
+  const runningOutdatedControllers = olderControllers.filter((one) =>
     view?.nodes.some(({ name, state }) => name === one && state === 'running'),
   );
   const restartStepByPart: Readonly<Record<Part, Step>> = {
@@ -131,7 +128,7 @@ function planUpgradeSteps(actionRequest: NodeActionRequest): readonly Step[] {
       { note: 'Its flows stay in place. ovs-vswitchd keeps the older version until the node restarts.' },
     ),
   };
-  const pinChains = runningControllers.map((one) => [
+  const pinChains = runningOutdatedControllers.map((one) => [
     on(one, 'ovs-vsctl', 'set', 'open_vswitch', '.', `external_ids:${pinKey}=true`),
   ]);
   const conversionChains = raftDatabases.map((database) => [
@@ -147,7 +144,7 @@ function planUpgradeSteps(actionRequest: NodeActionRequest): readonly Step[] {
     ),
   ]);
   return [
-    ...(pinsControllers && runningControllers.length > 0
+    ...(pinsControllers && runningOutdatedControllers.length > 0
       ? [commandsStep('pin', 'Pin the older controllers to their version', pinChains)]
       : []),
     ...(parts.length === 0
@@ -160,7 +157,7 @@ function planUpgradeSteps(actionRequest: NodeActionRequest): readonly Step[] {
           waitForUpgradeStep(
             actionRequest,
             currentVersion,
-            parts.map((part) => programs[part]),
+            parts.map((part) => programByPart[part]),
           ),
         ]),
     ...(convertsSchemas
@@ -186,7 +183,7 @@ function planUpgradeSteps(actionRequest: NodeActionRequest): readonly Step[] {
 /** Describes what would break with these upgrade settings, or returns null if they are safe. */
 function describeUpgradeRisk(actionRequest: NodeActionRequest): string | null {
   const { olderServers, olderControllers, upgradesCentral, convertsSchemas, pinsControllers } =
-    planUpgradeWork(actionRequest);
+    decideUpgradeScope(actionRequest);
   if (convertsSchemas && olderServers.length > 0)
     return `The older servers on ${formatList(olderServers)} cannot read the conversion, and crash at each start until they are upgraded.`;
   if (upgradesCentral && !convertsSchemas && olderServers.length === 0)
@@ -209,25 +206,24 @@ export const ovnRaftVersions: ProductVersions = {
   secondImage: { version: 'previous', image: 'ovn-previous' },
   help: "Installs Debian's newer packages, and restarts OVN's daemons. With the last server, it converts the schemas.",
   parameters,
-  // Lists the nodes that still need an upgrade of either part.
   listOutdatedNodes: (actionRequest) => [
     ...new Set([...listOutdatedNodes(actionRequest, 'central'), ...listOutdatedNodes(actionRequest, 'chassis')]),
   ],
-  isUnfinished: (actionRequest) => hasOldSchema(actionRequest.view) && planUpgradeWork(actionRequest).convertsSchemas,
+  isUnfinished: (actionRequest) =>
+    hasOldSchema(actionRequest.view) && decideUpgradeScope(actionRequest).convertsSchemas,
   caution: describeUpgradeRisk,
   steps: planUpgradeSteps,
-  // Orders the upgrades of a whole lab: all central parts, then all chassis. If only the schemas are still old, the
-  // central part of one server is selected again, which converts them.
+  // If only the schemas are outdated, upgrading one server's central part again converts them.
   order: (actionRequest, outdatedNodes) => {
     const listUpgrades = (part: Part) =>
       outdatedNodes
         .filter((node) => listOutdatedNodes(actionRequest, part).includes(node))
         .map((node) => ({ node, settings: { part } }));
-    const server = actionRequest.view?.nodes.find(({ name }) => hasRaftServers(actionRequest.request, name))?.name;
+    const firstServer = actionRequest.view?.nodes.find(({ name }) => hasRaftServers(actionRequest.request, name))?.name;
     const needsOnlyConversion =
-      listUpgrades('central').length === 0 && hasOldSchema(actionRequest.view) && server !== undefined;
+      listUpgrades('central').length === 0 && hasOldSchema(actionRequest.view) && firstServer !== undefined;
     return [
-      ...(needsOnlyConversion ? [{ node: server, settings: { part: 'central' } }] : listUpgrades('central')),
+      ...(needsOnlyConversion ? [{ node: firstServer, settings: { part: 'central' } }] : listUpgrades('central')),
       ...listUpgrades('chassis'),
     ];
   },

@@ -13,12 +13,14 @@
   // The labels on the lines of faulty links in the Cluster view. Each is a button that selects the link's two nodes.
   const lab = getLab();
   const canvas = getCanvas();
-  const labelled = $derived(canvas.faultLines.flatMap(({ link, label }) => (label === null ? [] : [{ link, label }])));
-  let focused = $state<string | null>(null);
+  const labelledLinks = $derived(
+    canvas.faultLines.flatMap(({ link, label }) => (label === null ? [] : [{ link, label }])),
+  );
+  let focusedKey = $state<string | null>(null);
   const tabStopKey = $derived(
     getTabStopKey(
-      labelled.map(({ link }) => link.key),
-      focused,
+      labelledLinks.map(({ link }) => link.key),
+      focusedKey,
     ),
   );
 
@@ -30,19 +32,19 @@
   }
 </script>
 
-{#if labelled.length > 0}
+{#if labelledLinks.length > 0}
   <div role="group" aria-label={labWords.links.drawn}>
-    {#each labelled as { link, label } (link.key)}
-      {@const name = `${formatLinkEnds(link)}: ${link.short}`}
+    {#each labelledLinks as { link, label } (link.key)}
+      {@const accessibleName = `${formatLinkEnds(link)}: ${link.short}`}
       <button
         class={['nopan', { lost: link.loss === 100, bare: !label.hasText }]}
         style="left:{label.x}px;top:{label.y}px"
-        title={name}
-        aria-label={name}
+        title={accessibleName}
+        aria-label={accessibleName}
         aria-pressed={lab.isPair(link.from, link.to)}
         tabindex={tabStopKey === link.key ? 0 : -1}
         onkeydown={handleRovingKey}
-        onfocus={() => (focused = link.key)}
+        onfocus={() => (focusedKey = link.key)}
         onclick={(event) => {
           event.stopPropagation();
           lab.selectPair(link.from, link.to);

@@ -15,12 +15,15 @@
   let { trace }: Props = $props();
 
   const words = networkWords.trace;
+  const hasCustomDestination = $derived(trace.to === '');
 
   function onsubmit(event: SubmitEvent): void {
     event.preventDefault();
     // Ignore a submit while a trace is running. The buttons are not disabled, because a disabled button loses the
     // focus.
-    if (trace.running === null) void trace.run(event.submitter?.getAttribute('value') === 'send' ? 'send' : undefined);
+    if (trace.running !== null) return;
+    const isSendButton = event.submitter?.getAttribute('value') === 'send';
+    void trace.run(isSendButton ? 'send' : undefined);
   }
 </script>
 
@@ -44,7 +47,7 @@
       {@render options(trace.endpoints.to)}
     </select>
   </label>
-  {#if trace.to === ''}
+  {#if hasCustomDestination}
     <label>
       <input
         class="address"

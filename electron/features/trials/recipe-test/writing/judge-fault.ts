@@ -5,8 +5,7 @@ import type { CaseCheck } from '../report.ts';
 import type { ObservedWrites } from './watch-writes.ts';
 
 /**
- * Everything that a recipe test observed around one fault. `writes` says whether writes continued, resumed late or
- * stopped, and `pause` is their interruption in seconds.
+ * Everything that a recipe test observed around one fault, including whether writes continued, resumed late or stopped.
  */
 export interface FaultEvidence extends Pick<ObservedWrites, 'writes' | 'pause'> {
   /**
@@ -38,9 +37,6 @@ type Outcome = Pick<CaseCheck, 'happened' | 'result'>;
 /**
  * Compares the headline with what clients observed after a fault. A headline that promised too much fails the check,
  * and one that promised too little gets a warning.
- *
- * A `Writability` is the headline's claim about writes. `can` says that they work. Otherwise, `cause` says why not, and
- * `maybe` marks the claim as uncertain.
  */
 export function judgeFault(evidence: FaultEvidence): Omit<CaseCheck, 'what'> {
   const { prediction, currentClaim } = evidence;
@@ -77,13 +73,13 @@ function judgeStoppedWrites({ prediction, currentClaim, pause }: FaultEvidence):
  */
 function judgeWorkingWrites(evidence: FaultEvidence): Outcome {
   const { prediction, currentClaim, writes, pause, rows } = evidence;
-  const isPromised = prediction?.can === true;
+  const wereWritesPromised = prediction?.can === true;
   const failure = rows === undefined ? null : findRowFailure(rows, evidence);
   if (failure !== null) return { happened: failure, result: 'failed' };
   const worksText = Math.round(pause) === 0 ? 'writes work' : `writes work after ${pause.toFixed(0)} s`;
-  if (writes === 'late' && isPromised)
+  if (writes === 'late' && wereWritesPromised)
     return { happened: `${worksText}, later than canary.failover`, result: 'failed' };
-  // Writes were lost, but the headline had not promised to survive this fault, so it was right.
+  // A loss despite a promise has already failed above. Here the headline had promised nothing.
   const lostCount = rows?.lost ?? 0;
   if (lostCount > 0)
     return { happened: describeLostWriteCount(lostCount), result: prediction === null ? 'warning' : 'passed' };
@@ -93,7 +89,7 @@ function judgeWorkingWrites(evidence: FaultEvidence): Outcome {
   if (wereWritesRuledOut) return { happened: worksText, result: 'warning' };
   if (currentClaim.can || currentClaim.maybe === true) return { happened: worksText, result: 'passed' };
   return {
-    happened: isPromised ? `${worksText}, but the verdict now says that they do not` : worksText,
+    happened: wereWritesPromised ? `${worksText}, but the verdict now says that they do not` : worksText,
     result: 'warning',
   };
 }

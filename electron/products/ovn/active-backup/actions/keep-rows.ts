@@ -20,47 +20,47 @@ export interface DatabaseOnNode {
 }
 
 /**
- * A guard step for actions that let servers replicate from `survivor`. It refuses if that would erase writes, unless
+ * A guard step for actions that make servers replicate from `survivor`. It refuses if that would erase writes, unless
  * the user has consented.
- * @param replaced the servers whose rows will be replaced or deleted
+ * @param replacedServers the servers whose rows will be replaced or deleted
  */
 export function compareRowsStep(
   id: string,
   view: LabView,
-  replaced: readonly DatabaseOnNode[],
+  replacedServers: readonly DatabaseOnNode[],
   survivor: string,
   consent: LossConsent,
 ): Step {
   const partitionedNodes = listNodesBeyondCut(view, survivor);
-  const changes = replaced.flatMap(({ node, database }): readonly GuardedChange[] => {
-    // Active servers that a partition separates from the survivor do not count, except this server itself.
+  const changes = replacedServers.flatMap(({ node, database }): readonly GuardedChange[] => {
+    // Ignore other active servers that a partition separates from the survivor.
     const activeNodes = listActiveNodes(view, database).filter(
       (one) => !partitionedNodes.includes(one) || one === node,
     );
     const databaseView = findOvnDatabaseView(view, database);
-    // A backup only has rows that it received from the active server, so it needs no comparison. A held server (see
-    // `holdWrites`) only looks like a backup, and is compared.
+    // A backup only has rows that it received from the active server, so it needs no comparison. An active server that
+    // Quorate has made read-only looks like a backup, but must be compared.
     const isBackup =
       activeNodes.length > 0 && !activeNodes.includes(node) && !isHeldReadOnly(findReplica(databaseView, node));
     if (databaseView === undefined || isBackup) return [];
     return [{ does: 'replace', database: databaseView, source: node, survivor }];
   });
-  const replacedNodeNames = formatList([...new Set(replaced.map(({ node }) => node))]);
+  const replacedNodeNames = formatList([...new Set(replacedServers.map(({ node }) => node))]);
   const alternativeAdvice = `Let ${survivor} replicate everything first, or promote the node that has the rows.`;
   return procedureStep(id, `Check that ${survivor} has every write`, async (operator) => {
-    const lostWrites = await runGuard(operator, {
+    const lostWritesReport = await runGuard(operator, {
       changes,
       comparer: ovsdbReplicaComparer,
       consent,
       advice: alternativeAdvice,
     });
-    return lostWrites ?? `${survivor} lacks no write of ${replacedNodeNames}.`;
+    return lostWritesReport ?? `${survivor} lacks no write of ${replacedNodeNames}.`;
   });
 }
 
 /**
- * Returns the commands that make an active server refuse writes (`hold`) and accept them again (`release`). A held
- * server is a backup of a source that does not exist: it keeps its rows, and still serves its own backups.
+ * Returns the commands that make an active server refuse writes (`hold`) and accept them again (`release`). Holding
+ * makes it a backup of a source that does not exist: it keeps its rows, and still serves its own backups.
  */
 export const holdWrites = ({ node, database }: DatabaseOnNode) => ({
   hold: [
@@ -70,7 +70,9 @@ export const holdWrites = ({ node, database }: DatabaseOnNode) => ({
   release: [ovsdbServerCommand(node, database, 'disconnect-active-ovsdb-server')],
 });
 
-/** A step that runs {@link holdWrites} on these servers, so that no write is acknowledged after the last comparison. */
+/**
+ * A step that makes these servers refuse writes, so that no write is acknowledged after their rows were last compared.
+ */
 export function holdWritesStep(servers: readonly DatabaseOnNode[]): StepOf<'commands'> {
   return commandsStep(
     'hold',
@@ -87,8 +89,8 @@ export function holdWritesStep(servers: readonly DatabaseOnNode[]): StepOf<'comm
 
 /**
  * A step for the side of a split brain that the user has chosen to discard. If a server has rows that `survivor` lacks,
- * all its rows are saved to a file, because nothing shows which differences are its own writes. The servers must
- * already refuse writes.
+ * the step saves its whole database to a file, because nothing shows which differences are its own writes. The servers
+ * must already refuse writes.
  */
 export function saveRowsStep(servers: readonly DatabaseOnNode[], survivor: string): Step {
   return procedureStep('save', `Save the rows that ${survivor} lacks`, async (operator) => {

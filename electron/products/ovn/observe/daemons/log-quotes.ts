@@ -7,10 +7,7 @@ import { ovsLogFile } from '../../logs.ts';
 
 /** The interval between two reads of a log. */
 const pollIntervalMs = 5000;
-/**
- * A line only counts if it was logged this shortly before the end of the log, so that an old error does not explain a
- * new problem.
- */
+/** Only lines from this last period of a log count, so that an old error does not explain a new problem. */
 const recentWindowMs = 30_000;
 
 /**
@@ -30,7 +27,7 @@ interface LogTail {
  */
 export class LogQuotes implements ObserverPart {
   #tails = new Map<string, LogTail>();
-  #closed = false;
+  #isClosed = false;
 
   constructor(private readonly lab: Pick<ObservedLab, 'nodes' | 'sockets' | 'reportChange'>) {}
 
@@ -38,14 +35,17 @@ export class LogQuotes implements ObserverPart {
     return [...this.#tails.values()].some(({ lines }) => lines === null);
   }
 
-  /** Runs one evaluation of the warnings. Logs that `build` does not search are no longer read. */
-  round<T>(build: (find: FindQuote) => T): T {
+  /**
+   * Calls `buildWarnings` with a function that searches logs. Afterwards, stops polling every log that it did not
+   * search.
+   */
+  round<T>(buildWarnings: (find: FindQuote) => T): T {
     const usedTails = new Map<string, LogTail>();
-    const result = build((node, path, patterns) => {
-      const id = this.lab.nodes.findByName(node)?.id;
-      if (id === undefined || this.#closed) return null;
-      const key = `${id} ${path}`;
-      const tail = usedTails.get(key) ?? this.#tails.get(key) ?? this.#open(id, node, path);
+    const result = buildWarnings((node, path, patterns) => {
+      const nodeId = this.lab.nodes.findByName(node)?.id;
+      if (nodeId === undefined || this.#isClosed) return null;
+      const key = `${nodeId} ${path}`;
+      const tail = usedTails.get(key) ?? this.#tails.get(key) ?? this.#startPolling(nodeId, node, path);
       usedTails.set(key, tail);
       return findBestLogLine(tail.lines ?? [], patterns);
     });
@@ -55,11 +55,12 @@ export class LogQuotes implements ObserverPart {
   }
 
   close(): void {
-    this.#closed = true;
+    this.#isClosed = true;
+    // An evaluation that searches no log stops all polling.
     this.round(() => null);
   }
 
-  #open(id: string, node: string, path: string): LogTail {
+  #startPolling(nodeId: string, node: string, path: string): LogTail {
     let isStopped = false;
     let stopTimer = () => {};
     const tail: LogTail = {
@@ -70,7 +71,7 @@ export class LogQuotes implements ObserverPart {
       },
     };
     const read = async () => {
-      const lines = (await readLastLogLines(this.lab.sockets(id), node, ovsLogFile(path))) ?? [];
+      const lines = (await readLastLogLines(this.lab.sockets(nodeId), node, ovsLogFile(path))) ?? [];
       if (isStopped) return;
       const hasChanged = tail.lines === null || tail.lines.at(-1)?.text !== lines.at(-1)?.text;
       tail.lines = lines;
@@ -84,17 +85,18 @@ export class LogQuotes implements ObserverPart {
 
 /** Returns the last recent line that matches the most preferred pattern, or null if none does. */
 export function findBestLogLine(lines: readonly LogLine[], patterns: readonly RegExp[]): Quote | null {
-  // Memory statistics do not mark the end of the log, because they are logged unprompted, long after an error.
+  // The period ends at the last line other than memory statistics, which are still logged long after an error.
   const lastLoggedAt = lines.findLast(({ text }) => !text.includes('|memory|'))?.at ?? 0;
-  const recent = lines.filter(
-    ({ at, text }, index) => lastLoggedAt - at <= recentWindowMs && !isResolved(text, lines.slice(index)),
+  const candidateLines = lines.filter(
+    ({ at, text }, index) =>
+      lastLoggedAt - at <= recentWindowMs && !isResolvedConnectionFailure(text, lines.slice(index)),
   );
-  const [line] = patterns.flatMap((pattern) => recent.findLast(({ text }) => pattern.test(text)) ?? []);
+  const [line] = patterns.flatMap((pattern) => candidateLines.findLast(({ text }) => pattern.test(text)) ?? []);
   return line === undefined ? null : quoteLogLine(line);
 }
 
 /** Whether a line is about a failed attempt to connect, and a later attempt has succeeded. */
-function isResolved(line: string, later: readonly LogLine[]): boolean {
+function isResolvedConnectionFailure(line: string, laterLines: readonly LogLine[]): boolean {
   const remote = /\|reconnect\|\w+\|(\S+): connection attempt /.exec(line)?.[1];
-  return remote !== undefined && later.some(({ text }) => text.endsWith(`|${remote}: connected`));
+  return remote !== undefined && laterLines.some(({ text }) => text.endsWith(`|${remote}: connected`));
 }

@@ -3,7 +3,7 @@ import type { ApiError } from '../api.ts';
 import { DaemonApiError, describeThrownValue } from './refusal.ts';
 import { writeDaemonLog } from './log.ts';
 
-/** The input of a handler. `params` has the decoded values of `:x` in the path. */
+/** The input of a handler. `params` has the decoded values of the route's parameters, such as `:name`. */
 export interface RestInput {
   readonly params: Readonly<Record<string, string>>;
   readonly query: Readonly<Record<string, string>>;
