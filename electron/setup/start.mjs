@@ -28,8 +28,8 @@ const findOptionTakenByNpm = () =>
  */
 async function openApp(args) {
   const wantsWindow = hasDisplay() && args.length === 0;
-  // Electron is downloaded while the base image is prepared. The promise resolves to why that failed, or to null.
-  const electronDownload = wantsWindow && electronBinary(root) === null ? fetchElectron(root) : null;
+  // Electron is downloaded while the base image is prepared. This resolves to why the download failed, or to null.
+  const electronDownloadFailure = wantsWindow && electronBinary(root) === null ? fetchElectron(root) : null;
   await setUpBaseImage().catch((error) => {
     // The exit code 130 means that the user pressed Ctrl-C.
     if (!(error instanceof SetupError) || error.exitCode === 130) throw error;
@@ -39,13 +39,14 @@ async function openApp(args) {
   });
   // This tells the app to build the missing node images in the background.
   process.env.QUORATE_MAKE_IMAGES = 'yes';
-  // Why no window can be opened, or null while nothing speaks against one. The first problem counts: `--port` or no
-  // display, a failed download of Electron, a problem with its sandbox, or a window that fails to start.
-  let windowProblem = wantsWindow ? null : hasDisplay() ? '--port is for the browser' : 'there is no display';
-  if (electronDownload !== null)
-    await runSetupStep('Electron', async () =>
-      (windowProblem = await electronDownload) === null ? 'downloaded' : 'failed',
-    );
+  // The first reason why no window can be opened, or null while there is none.
+  let windowProblem = null;
+  if (!wantsWindow) windowProblem = hasDisplay() ? '--port is for the browser' : 'there is no display';
+  if (electronDownloadFailure !== null)
+    await runSetupStep('Electron', async () => {
+      windowProblem = await electronDownloadFailure;
+      return windowProblem === null ? 'downloaded' : 'failed';
+    });
   windowProblem ??= sandboxProblem(electronBinary(root));
   if (windowProblem === null) {
     const windowResult = await runWindow(electronBinary(root), root);
@@ -63,9 +64,10 @@ async function openApp(args) {
  */
 async function deploy(args) {
   await setUpBaseImage();
-  // A deploy does not need the renderer, and building its node image leaves a processor free for that build.
+  // A deploy does not need the renderer, so the two can run in parallel. The deploy's image build leaves a processor
+  // free.
   const rendererBuild = ensureBuild();
-  // Both are awaited to their end. Only then is a failure of the build thrown.
+  // Let the deploy finish even if the renderer's build fails. The second `await` then throws that failure.
   const [code] = await Promise.all([deployAndInspect(args), Promise.allSettled([rendererBuild])]);
   await rendererBuild;
   return code;
@@ -83,6 +85,7 @@ try {
   // Without `deploy`, the only valid arguments are none, `--port N` and `--port=N`.
   if (!isDeploy && !/^(--port[ =]\d+)?$/.test(args.join(' ')))
     throw new SetupError(`Cannot start with "${args.join(' ')}". Nothing was changed.`, usage, 2);
+  // `getsBase` announces that `setUpBaseImage` is called next. `later` leaves the renderer's build to `deploy`.
   await setUp({ getsBase: true, later: isDeploy ? ['renderer'] : [] });
   process.exitCode = await (isDeploy ? deploy(args.slice(1)) : openApp(args));
 } catch (error) {

@@ -30,22 +30,21 @@ const { groups } = words.palette;
 
 /**
  * Builds the command palette's entries that exist on all screens: for labs, recipes, help and the page itself. Screens
- * add their own. Of two equally good matches, the earlier one wins.
- * @param openLab the lab whose screen is shown, which has its own entries for its nodes
+ * add their own. The order matters: if a search matches two entries equally well, the earlier one comes first.
+ * @param openLab the lab whose screen is shown. It gets no navigation entries here, since its screen has its own
  */
 export function buildGlobalPaletteActions(
   shell: Shell,
-  open: DialogOpeners,
+  dialogs: DialogOpeners,
   openLab: string | null,
 ): readonly PaletteAction[] {
   const tasks = new LabTasks(shell);
   const labs = shell.stores.labs ?? [];
-  // An entry with `unavailableReason` is disabled, and shows that text as the reason.
   const engineAvailability = shell.canDeploy ? {} : { unavailableReason: words.engine.none };
   return [
     { id: 'home', group: groups.go, title: words.palette.goHome, run: () => shell.router.go({ page: 'home' }) },
     ...buildResultsPaletteActions(shell, openLab),
-    ...labs.filter(({ name }) => name !== openLab).flatMap((lab) => navigationActions(shell, lab)),
+    ...labs.filter(({ name }) => name !== openLab).flatMap((lab) => buildNavigationActions(shell, lab)),
     ...(shell.stores.recipes ?? []).flatMap((recipe) => [
       {
         id: `deploy:${recipe.kind}`,
@@ -59,12 +58,14 @@ export function buildGlobalPaletteActions(
         group: groups.deploy,
         title: words.palette.deployOptions(recipe.title),
         ...engineAvailability,
-        run: () => open.options(recipe),
+        run: () => dialogs.options(recipe),
       },
     ]),
-    { id: 'import', group: groups.deploy, title: words.palette.importFile, run: () => open.importFile() },
-    ...recipeActions(shell),
-    ...labs.flatMap((lab) => labOperationActions(shell, lab, open).map((action) => ({ ...action, lab: lab.name }))),
+    { id: 'import', group: groups.deploy, title: words.palette.importFile, run: () => dialogs.importFile() },
+    ...buildRecipeFolderActions(shell),
+    ...labs.flatMap((lab) =>
+      buildLabOperationActions(shell, lab, dialogs).map((action) => ({ ...action, lab: lab.name })),
+    ),
     ...new WalkthroughTasks(shell).actions(shell.stores.walkthroughs),
     {
       id: 'challenge',
@@ -77,23 +78,23 @@ export function buildGlobalPaletteActions(
       group: groups.help,
       title: words.manual.title,
       keys: formatShortcut('page', 'manual'),
-      run: () => open.manual(),
+      run: () => dialogs.manual(),
     },
     {
       id: 'keys',
       group: groups.help,
       title: words.palette.keys,
       keys: formatShortcut('page', 'keys'),
-      run: () => open.keys(),
+      run: () => dialogs.keys(),
     },
     ...manualPages.map(({ path, title }) => ({
       id: `manual:${path}`,
       group: groups.help,
       title: words.manual.page(title),
       isReadOnly: true as const,
-      run: () => open.manual(path),
+      run: () => dialogs.manual(path),
     })),
-    ...buildManualSectionActions(manualPages, (path, anchor) => open.manual(path, anchor)),
+    ...buildManualSectionActions(manualPages, (path, anchor) => dialogs.manual(path, anchor)),
     {
       id: 'look',
       group: groups.page,
@@ -106,12 +107,12 @@ export function buildGlobalPaletteActions(
       title: words.palette.theme[choice],
       run: () => shell.theme.choose(choice),
     })),
-    { id: 'about', group: groups.page, title: words.top.about, run: () => open.about() },
+    { id: 'about', group: groups.page, title: words.top.about, run: () => dialogs.about() },
   ];
 }
 
 /** Builds the entries that add a recipe folder, and that show or remove each of the user's own recipes. */
-function recipeActions(shell: Shell): readonly PaletteAction[] {
+function buildRecipeFolderActions(shell: Shell): readonly PaletteAction[] {
   const group = groups.deploy;
   return [
     {
@@ -138,10 +139,10 @@ function recipeActions(shell: Shell): readonly PaletteAction[] {
 }
 
 /** Builds the entries that go to a lab, or to one of its nodes. */
-function navigationActions(shell: Shell, { name: lab, nodes }: LabSummary): readonly PaletteAction[] {
-  const go = () => shell.router.go({ page: 'lab', lab });
+function buildNavigationActions(shell: Shell, { name: lab, nodes }: LabSummary): readonly PaletteAction[] {
+  const goToLab = () => shell.router.go({ page: 'lab', lab });
   return [
-    { id: `open:${lab}`, lab, group: groups.go, title: words.palette.openLab(lab), run: go },
+    { id: `open:${lab}`, lab, group: groups.go, title: words.palette.openLab(lab), run: goToLab },
     ...nodes.map(({ name }) => ({
       id: `node:${lab}:${name}`,
       lab,
@@ -149,20 +150,20 @@ function navigationActions(shell: Shell, { name: lab, nodes }: LabSummary): read
       title: words.palette.showNode(name, lab),
       run: () => {
         shell.actions.request(`select:${name}`);
-        go();
+        goToLab();
       },
     })),
   ];
 }
 
 /**
- * Builds the entries that operate on a lab: start, stop, snapshots, destroy and so on. Those that change the lab are
- * marked with `changesLab`, so that Enter does not run them by default while another lab is open.
+ * Builds the entries that operate on a lab: start, stop, snapshots, destroy and so on. Entries that change the lab are
+ * marked with `changesLab`. While another lab is open, the palette does not preselect those for Enter.
  */
-function labOperationActions(
+function buildLabOperationActions(
   shell: Shell,
   { name: lab, state, recipe: kind }: LabSummary,
-  open: DialogOpeners,
+  dialogs: DialogOpeners,
 ): readonly PaletteAction[] {
   const tasks = new LabTasks(shell);
   const group = groups.labs;
@@ -190,20 +191,20 @@ function labOperationActions(
     { id: `destroy:${lab}`, group, title: words.palette.destroyLab(lab), run: () => void tasks.destroy(lab) },
   ];
   return [
-    { id: `script:${lab}`, group, title: words.palette.scriptLab(lab), run: () => open.script(lab) },
+    { id: `script:${lab}`, group, title: words.palette.scriptLab(lab), run: () => dialogs.script(lab) },
     ...listRecipeIfItHasDocuments(shell, kind).map((recipe) => ({
       id: `documents:${lab}`,
       group,
       title: words.documents.open(recipe.documents?.title ?? '', lab),
-      run: () => open.documents(lab, recipe),
+      run: () => dialogs.documents(lab, recipe),
     })),
     ...labChangingActions.map((action): PaletteAction => ({ ...action, changesLab: true })),
   ];
 }
 
 /**
- * Returns a list with the recipe if its labs are deployed with documents, which are files such as preseeds. Otherwise
- * returns an empty list.
+ * Returns a list with the recipe if its labs are deployed with documents (files such as preseeds), and otherwise an
+ * empty list.
  */
 function listRecipeIfItHasDocuments(shell: Shell, kind: string): readonly RecipeCard[] {
   const recipe = shell.stores.recipe(kind);

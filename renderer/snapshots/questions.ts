@@ -5,7 +5,7 @@ import { formatTimeWithDay } from '../lib/format.ts';
 import type { ConfirmationQuestion } from '../lib/questions.svelte.ts';
 import { words } from '../lib/words.ts';
 
-const text = words.snapshots;
+const snapshotWords = words.snapshots;
 
 /**
  * Builds the confirmation for restoring a snapshot over an existing lab. It says what is lost, and which nodes were
@@ -14,22 +14,22 @@ const text = words.snapshots;
  */
 export function buildRestoreSnapshotQuestion(
   { lab, name, takenAt, nodes }: Snapshot,
-  present: LabSummary,
+  currentLab: LabSummary,
   now: number,
 ): ConfirmationQuestion {
   const snapshotNodes = nodes.map((node) => node.name);
-  const currentNodes = present.nodes.filter(({ state }) => state !== 'gone').map((node) => node.name);
-  const added = currentNodes.filter((node) => !snapshotNodes.includes(node));
-  const removed = snapshotNodes.filter((node) => !currentNodes.includes(node));
+  const currentNodes = currentLab.nodes.filter(({ state }) => state !== 'gone').map((node) => node.name);
+  const addedNodes = currentNodes.filter((node) => !snapshotNodes.includes(node));
+  const removedNodes = snapshotNodes.filter((node) => !currentNodes.includes(node));
   return {
-    title: text.askRestore(lab, name),
+    title: snapshotWords.askRestore(lab, name),
     lead: [
-      text.lost(formatTimeWithDay(takenAt, now)),
-      ...(added.length > 0 ? [text.added(added)] : []),
-      ...(removed.length > 0 ? [text.removed(removed)] : []),
+      snapshotWords.lost(formatTimeWithDay(takenAt, now)),
+      ...(addedNodes.length > 0 ? [snapshotWords.added(addedNodes)] : []),
+      ...(removedNodes.length > 0 ? [snapshotWords.removed(removedNodes)] : []),
     ].join(' '),
     cancelTitle: words.common.cancel,
-    confirmTitle: text.restoreGo(lab),
+    confirmTitle: snapshotWords.restoreGo(lab),
     danger: true,
   };
 }
@@ -40,13 +40,13 @@ export function buildRestoreSnapshotQuestion(
  */
 export function buildRemoveSnapshotQuestion({ lab, name, bytes }: Snapshot, labExists: boolean): ConfirmationQuestion {
   return {
-    title: text.askRemove(name),
+    title: snapshotWords.askRemove(name),
     lead: [
-      (labExists ? text.labUnchanged : text.onlyCopy)(lab),
-      ...(bytes === null ? [] : [text.uses(formatDiskSize(bytes))]),
+      (labExists ? snapshotWords.labUnchanged : snapshotWords.onlyCopy)(lab),
+      ...(bytes === null ? [] : [snapshotWords.uses(formatDiskSize(bytes))]),
     ].join(' '),
     cancelTitle: words.common.cancel,
-    confirmTitle: text.removeGo(name),
+    confirmTitle: snapshotWords.removeGo(name),
     danger: true,
   };
 }

@@ -1,4 +1,4 @@
-/** A message: JSON text, or the bytes of a terminal after their stream id. */
+/** A message: either JSON text, or binary data that consists of a stream id followed by the bytes of a terminal. */
 export type RpcFrame = string | Uint8Array;
 
 /**

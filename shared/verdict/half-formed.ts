@@ -6,20 +6,22 @@ const withoutBackground = (cells: readonly StripCell[]) =>
   cells.map((cell): StripCell => ({ ...cell, ground: 'none' }));
 
 /**
- * Adjusts a verdict for a lab that is not fully formed, which the votes do not show. An interrupted deploy gets a
- * warning colour. A cluster that the user is still forming by hand gets no warning colour, although it cannot lose a
+ * Adjusts a verdict for a lab that is not fully formed, since counting votes does not reveal that. An interrupted
+ * deploy gets a warning colour. A cluster that the user is still forming by hand gets none, although it cannot lose a
  * node yet.
- * In a verdict, `mark` is the status icon, `ground` is the background colour, and `cells` are the summaries of the
- * databases.
+ * @param verdict its `mark` is the status icon, and its `ground` is the background colour
  */
 export function adjustForLabState({ state, nodes, warnings = [] }: VerdictInput, verdict: Verdict): Verdict {
   const nonMembers = nodes.filter((node) => node.outside === true && node.state === 'running').map(({ name }) => name);
-  const subject = nonMembers.length > 3 ? `${nonMembers.length} nodes` : formatList(nonMembers);
-  const note =
-    nonMembers.length === 0 ? '' : `${subject} ${plural(nonMembers.length, 'is not a member', 'are not members')}`;
-  const detail = verdict.detail || note;
+  const nonMemberNames = nonMembers.length > 3 ? `${nonMembers.length} nodes` : formatList(nonMembers);
+  const nonMemberNote =
+    nonMembers.length === 0
+      ? ''
+      : `${nonMemberNames} ${plural(nonMembers.length, 'is not a member', 'are not members')}`;
+  const detail = verdict.detail || nonMemberNote;
   if (state === 'incomplete' && verdict.mark !== 'danger') {
-    const hasNoMembers = nonMembers.length === nodes.filter(({ auxiliary }) => auxiliary === undefined).length;
+    const intendedMembers = nodes.filter(({ auxiliary }) => auxiliary === undefined);
+    const hasNoMembers = nonMembers.length === intendedMembers.length;
     const isUnfinished =
       hasNoMembers ||
       nodes.some((node) => node.state === 'created') ||
@@ -27,16 +29,16 @@ export function adjustForLabState({ state, nodes, warnings = [] }: VerdictInput,
     if (isUnfinished) return { ...verdict, detail: detail || 'The lab is incomplete', mark: 'warn', ground: 'warn' };
   }
   const isBeingFormedByHand = state === 'complete' && nonMembers.length > 0 && verdict.cells.every(isCellHealthy);
-  const isOkOrWarning = verdict.ground === 'warn' || verdict.mark === 'ok';
-  if (!isBeingFormedByHand || !isOkOrWarning) return { ...verdict, detail };
+  const isAtWorstAWarning = verdict.ground === 'warn' || verdict.mark === 'ok';
+  if (!isBeingFormedByHand || !isAtWorstAWarning) return { ...verdict, detail };
   // The lab is being formed by hand, so the warning icon becomes the neutral `todo` icon.
   const mark = verdict.mark === 'warn' ? 'todo' : verdict.mark;
-  return { ...verdict, detail: `${note} yet`, mark, ground: 'none', cells: withoutBackground(verdict.cells) };
+  return { ...verdict, detail: `${nonMemberNote} yet`, mark, ground: 'none', cells: withoutBackground(verdict.cells) };
 }
 
 /**
- * Whether a lab that is being deployed has a real fault: a node that is down, or a server that cannot write. Elections,
- * and joining servers that count before they vote, are normal during a deploy.
+ * Whether a lab that is being deployed has a real fault: a node that is down or cut, or a server that cannot write.
+ * Elections do not count, nor do joining servers that cannot vote yet, since both are normal during a deploy.
  */
 export function hasFaultDuringDeploy({ nodes, databases }: VerdictInput): boolean {
   return (

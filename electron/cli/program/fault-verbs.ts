@@ -9,8 +9,8 @@ import { addLinkVerbs } from './link-verbs.ts';
 import { jsonOption, wantsJson, yesOption, type WithJsonOption, type CommandRunner, nodeHelp } from './verb-parts.ts';
 import type { DiskOptions } from '../labs/disk.ts';
 
-/** The help text of each node command, in the order in which `--help` lists them. */
-const actionHelp: Readonly<Record<NodeAction, string>> = {
+/** The help text of each command that acts on nodes, in the order in which `--help` lists them. */
+const nodeCommandHelp: Readonly<Record<NodeAction, string>> = {
   kill: 'kill nodes (SIGKILL): all their programs crash',
   stop: 'shut down nodes (SIGTERM)',
   start: 'start stopped nodes',
@@ -23,14 +23,13 @@ const actionHelp: Readonly<Record<NodeAction, string>> = {
 
 /** Declares the commands that break and repair nodes, disks and links, with their help texts. */
 export function addFaultVerbs(program: Command, runner: CommandRunner): void {
-  for (const action of Object.keys(actionHelp) as NodeAction[]) {
+  for (const action of Object.keys(nodeCommandHelp) as NodeAction[]) {
     const command = program
       .command(action)
       .aliases(action === 'reconnect' ? ['restore'] : [])
-      .description(actionHelp[action])
+      .description(nodeCommandHelp[action])
       .argument('<lab>')
       .argument('[node]', `${nodeHelp}; default: all nodes of the lab`);
-    // These actions bring a node back into the cluster.
     if (isReturnAction(action))
       command.option('--force', 'even if the other nodes would replicate its empty or stale data');
     if (action === 'stop') command.option('--force', 'even if some writes exist only in the memory of these nodes');

@@ -4,7 +4,7 @@ import type { ExecOptions, ExecResult } from '../../engines/node-access.ts';
 import type { LabSubnets } from '../../engines/subnets.ts';
 import type { NodeSockets } from '../../engines/nodes/node-sockets.ts';
 
-/** How long a client waits for the first response of a server, and for each later one, in ms. */
+/** How long a client waits for the first response of a server, and for each later one. */
 export const clientTimeoutsMs = { greeting: 3000, request: 2000 } as const;
 
 export type ClientTimeouts = Readonly<Record<keyof typeof clientTimeoutsMs, number>>;
@@ -28,7 +28,7 @@ export interface ClientNode {
    * Runs a command in any node of the lab. Slow nodes get more time.
    * @throws LabError 'node/not-running' | 'engine/*'
    */
-  readonly exec: (node: string, words: readonly string[], options: ExecOptions) => Promise<ExecResult>;
+  readonly exec: (node: string, argv: readonly string[], options: ExecOptions) => Promise<ExecResult>;
   /** Multiplies the client's timeouts. Default 1. */
   readonly timeoutFactor?: number;
 }
@@ -45,14 +45,11 @@ export interface TestClient {
   /** All servers that could accept writes, or the one address that clients know. */
   readonly remotes: readonly ServerEndpoint[];
   /**
-   * The server on the client's own node, by a route that needs no network. A disconnected node has lost its address,
-   * but its server can still accept writes. Default: the node's entry in `remotes`.
+   * The server on the client's own node, by a route that needs no network. This matters while the node is cut: it has
+   * lost its address, but its server can still accept writes. Default: the node's entry in `remotes`.
    */
   readonly local?: ServerEndpoint;
-  /**
-   * Set if each request starts a process. The client then gets fewer requests, and a drill only reads from the servers
-   * with the role `copy`.
-   */
+  /** If set, the client gets fewer requests, and a drill only reads from the servers with the role `copy`. */
   readonly isCostly?: true;
   /** Starts to connect. Reports no event before it has returned. */
   connect(remote: ServerEndpoint, events: ConnectionEvents): TestConnection;
@@ -63,10 +60,11 @@ export interface TestClient {
 }
 
 /**
+ * What a server is to a test client:
  * - `leader`, `follower`: a member of a cluster that reports whether it leads. Only the leader gets writes.
- * - `forwarder`: a member of a cluster that passes writes on to a leader, which it does not name.
- * - `copy`: is only read, and says nothing about who leads.
- * - `standalone`: gets writes, and refuses them unless it is the active server.
+ * - `forwarder`: a member of a cluster that passes writes on to a leader, without saying which member that is.
+ * - `copy`: a replica that is only read, and says nothing about who leads.
+ * - `standalone`: a server that gets writes, and refuses them unless it is the active server.
  */
 export type ServerRole = 'leader' | 'follower' | 'forwarder' | 'copy' | 'standalone';
 
@@ -75,8 +73,8 @@ export interface ConnectionEvents {
   /** The server has responded for the first time, or its role has changed. Null: it does not have the database. */
   onRole(role: ServerRole | null): void;
   /**
-   * Reports when the data that comes next arrived in the node, or null if the socket does not know. The caller cannot
-   * use its own clock, since this process may handle the data late.
+   * Called before the next data is delivered, with the time at which that data arrived in the node, or null if that is
+   * unknown. The listener's own clock would not do, since this process may handle the data late.
    */
   onArrival(at: Millis | null): void;
   /** The connection broke, or could not be opened. */
@@ -84,24 +82,25 @@ export interface ConnectionEvents {
 }
 
 /**
- * A test client's connection to one server. A series is the numbered writes of one client; its name consists of
- * lower-case letters, digits and dots. Each write is a record of its own, so that lost writes can be named.
+ * A test client's connection to one server. Each write is a record of its own, so that lost writes can be identified.
+ * The name of a series consists of lower-case letters, digits and dots.
  *
- * If a method returns, the server has acknowledged the request. If it throws LabError 'source/unreadable', the server
- * has refused the request, and the error has the server's message. If it throws 'source/silent', the result is unknown:
- * the server can still commit the request.
+ * A request has one of three outcomes:
+ * - The method returns: the server has acknowledged the request.
+ * - It throws LabError 'source/unreadable': the server has refused the request. The error has the server's message.
+ * - It throws LabError 'source/silent': the outcome is unknown, and the server may still commit the request.
  */
 export interface TestConnection {
   /** Writes the marker record that enables writes to a series. The marker may already exist. */
   mark(series: string): Promise<void>;
   /**
-   * Writes record `n`, but only if the server has the series' marker. So a paused server that resumes after the
-   * clean-up refuses the writes that are still in its input buffer.
+   * Writes one record, but only if the server has the marker of the series. The clean-up removes the marker, so a
+   * paused server that resumes afterwards refuses the writes that are still in its input buffer.
    * @returns false if the marker is missing
    */
-  write(series: string, n: number): Promise<boolean>;
+  write(series: string, writeNumber: number): Promise<boolean>;
   /** Whether this server has a write. */
-  read(series: string, n: number): Promise<boolean>;
+  read(series: string, writeNumber: number): Promise<boolean>;
   /** Returns the numbers of all writes on this server, by series. A series with only its marker has an empty set. */
   list(): Promise<ReadonlyMap<string, ReadonlySet<number>>>;
   /** Removes everything that these series have written. They need not exist. */
@@ -110,16 +109,17 @@ export interface TestConnection {
 }
 
 /**
- * Groups records by series, for {@link TestConnection.list}.
- * @param records pairs of series and number; a value that is not an integer is a marker
+ * Groups the write numbers of records by series.
+ * @param records pairs of a series and a write number. A record whose second value is not an integer is the marker of
+ *   its series
  */
 export function groupBySeries(
   records: readonly (readonly [string, unknown])[],
 ): ReadonlyMap<string, ReadonlySet<number>> {
   const numbersBySeries = new Map<string, Set<number>>();
-  for (const [series, n] of records) {
+  for (const [series, writeNumber] of records) {
     const numbers = numbersBySeries.get(series) ?? new Set();
-    if (Number.isInteger(Number(n))) numbers.add(Number(n));
+    if (Number.isInteger(Number(writeNumber))) numbers.add(Number(writeNumber));
     numbersBySeries.set(series, numbers);
   }
   return numbersBySeries;

@@ -16,17 +16,17 @@ const creationTimeoutMs = 60_000;
  * - `commands`, `node`, `work`: runs the step's own `undo`, if it has one.
  * - `power-cut`: starts the killed nodes.
  * - `remove-nodes`: recreates the containers that the step lists in `recreateOnUndo`.
- * - `nodes`, `networks`: removes what the step itself created, and only if that has this lab's label.
+ * - `nodes`, `networks`: removes the containers or networks that the step created, if they have this lab's label.
  *
  * The undo is idempotent.
  * @returns whether there was anything to undo
  * @throws LabError
  */
-export async function undoStep(record: StepRecord, execution: ExecutionContext): Promise<boolean> {
-  const { step } = record;
+export async function undoStep(stepRecord: StepRecord, execution: ExecutionContext): Promise<boolean> {
+  const { step } = stepRecord;
   if (step.kind === 'commands' && step.undo !== undefined) {
-    await waitForUndoGuard(record, execution);
-    return runUndoCommands(step.undo, step.nothingToUndo, record, execution);
+    await waitForUndoGuard(stepRecord, execution);
+    return runUndoCommands(step.undo, step.nothingToUndo, stepRecord, execution);
   }
   if (step.kind === 'power-cut') return startNodes(step.nodes, execution);
   if (step.kind === 'node') return undoNodeStep(step, execution);
@@ -36,32 +36,33 @@ export async function undoStep(record: StepRecord, execution: ExecutionContext):
   }
   if (step.kind === 'remove-nodes' && step.recreateOnUndo !== undefined)
     return recreateNodes(step.recreateOnUndo, execution);
-  // `createdNames` lists the containers or networks that the step has created.
-  if (record.createdNames.length === 0) return false;
-  const found = await execution.engine.list(execution.lab);
+  if (stepRecord.createdNames.length === 0) return false;
+  const labResources = await execution.engine.list(execution.lab);
   if (step.kind === 'nodes') {
-    // Keep containers that took over existing data: they may have upgraded it, and the old container could then not
-    // read it.
-    const tookOverData = new Set(step.nodes.flatMap(({ name, takesOver }) => (takesOver === true ? [name] : [])));
-    const nodesToRemove = found.nodes.filter(
-      ({ name }) => record.createdNames.includes(name) && !tookOverData.has(name),
+    // A container that reuses existing volumes stays: it may have upgraded their data, which the previous container
+    // could then not read.
+    const containersReusingVolumes = new Set(
+      step.nodes.flatMap(({ name, takesOver }) => (takesOver === true ? [name] : [])),
+    );
+    const nodesToRemove = labResources.nodes.filter(
+      ({ name }) => stepRecord.createdNames.includes(name) && !containersReusingVolumes.has(name),
     );
     // A node that has been started may have joined the cluster, which may now depend on it.
     const hasAnyStarted = nodesToRemove.some(({ state }) => state !== 'created');
-    if (hasAnyStarted) await waitForUndoGuard(record, execution);
+    if (hasAnyStarted) await waitForUndoGuard(stepRecord, execution);
     await Promise.all(nodesToRemove.map(({ id }) => execution.engine.nodes.remove(id)));
     if (step.afterUndo !== undefined) {
-      record.createdNames = []; // The containers are gone, even if the commands below throw.
+      stepRecord.createdNames = []; // The containers are gone, even if the commands below throw.
       // `afterUndo` tells the other nodes that these nodes are gone. None of its failures may be ignored.
       const isHarmlessFailure = () => false;
-      await runUndoCommands(step.afterUndo, isHarmlessFailure, record, execution);
+      await runUndoCommands(step.afterUndo, isHarmlessFailure, stepRecord, execution);
     }
   }
   if (step.kind === 'networks') {
-    const networksToRemove = found.networks.filter((network) => record.createdNames.includes(network.name));
+    const networksToRemove = labResources.networks.filter((network) => stepRecord.createdNames.includes(network.name));
     await Promise.all(networksToRemove.map((network) => execution.engine.networks.remove(network.name)));
   }
-  record.createdNames = [];
+  stepRecord.createdNames = [];
   return true;
 }
 
@@ -121,19 +122,19 @@ async function recreateNodes(specs: readonly NodeSpec[], execution: ExecutionCon
 
 /**
  * Runs all undo commands, even if some fail, and shows their errors as the note of the step. Commands for nodes that do
- * not exist are skipped. The first real failure is thrown at the end.
- * @param nothingToUndo whether an error only means that there was nothing to undo, and so is no real failure. Without
- *   this function, no exit code counts as a real failure
+ * not exist are skipped. The first failure that is not harmless is thrown at the end.
+ * @param isHarmlessFailure whether the output of a failed command only means that there was nothing to undo. Without
+ *   this function, every failed command is harmless, unless its node is not running
  * @returns always true, which tells the caller that there was something to undo
  */
 export async function runUndoCommands(
   commands: readonly NodeCommand[],
-  nothingToUndo: ((output: string) => boolean) | undefined,
-  record: StepRecord,
+  isHarmlessFailure: ((output: string) => boolean) | undefined,
+  stepRecord: StepRecord,
   execution: ExecutionContext,
 ): Promise<boolean> {
   const failures: string[] = [];
-  let firstRealFailure: string | undefined;
+  let firstHarmfulFailure: string | undefined;
   for (const command of commands) {
     const id = execution.ids.get(command.node);
     if (id === undefined) continue;
@@ -146,7 +147,7 @@ export async function runUndoCommands(
       if (!(error instanceof LabError) || error.code !== 'node/not-running') throw error;
       // This node is not running. Carry on with the commands for the other nodes.
       failures.push(error.message);
-      firstRealFailure ??= error.message;
+      firstHarmfulFailure ??= error.message;
       return null;
     });
     if (result === null) continue;
@@ -162,9 +163,10 @@ export async function runUndoCommands(
       : (result.stderr || result.stdout).trim();
     const failure = `${argv.join(' ')}: ${reason}`;
     failures.push(failure);
-    if (nothingToUndo?.(reason) === false) firstRealFailure ??= failure;
+    const isHarmless = isHarmlessFailure?.(reason) ?? true;
+    if (!isHarmless) firstHarmfulFailure ??= failure;
   }
-  record.note = failures.join('\n');
-  if (firstRealFailure !== undefined) throw new LabError('command/failed', firstRealFailure);
+  stepRecord.note = failures.join('\n');
+  if (firstHarmfulFailure !== undefined) throw new LabError('command/failed', firstHarmfulFailure);
   return true;
 }

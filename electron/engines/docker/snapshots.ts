@@ -12,10 +12,12 @@ import { getRecordVolumeName, getSavedImageTag, getSavedVolumeName, getSnapshotM
 
 /**
  * Snapshots on Docker and Podman. A snapshot consists of these parts, which are found by their labels:
- * - An empty volume whose label holds the record, which is Quorate's description of the snapshot and opaque here.
+ * - An empty volume whose label holds the record: Quorate's description of the snapshot, which this file does not
+ *   parse.
  * - For each node, a copy of each of its volumes.
  * - For each node, a saved disk: an image committed from its container. The image is created last, so a node is
  *   completely saved if its image exists.
+ *
  * While a snapshot is being taken or restored, the lab also has an empty marker volume that names this operation.
  */
 
@@ -43,7 +45,7 @@ export async function beginSnapshot(api: DockerApi, snapshot: SnapshotId, record
 
 /** Saves the volumes of a node, then its disk. */
 export async function saveNode(api: DockerApi, id: string, snapshot: SnapshotId, signal: AbortSignal): Promise<void> {
-  const { node, image } = await inspectNodeImage(api, id, signal);
+  const { node, image: originalImage } = await inspectNodeImage(api, id, signal);
   for (const volume of await listNodeVolumes(api, id)) {
     const copy = getSavedVolumeName(volume, snapshot);
     await createVolume(api, copy, {
@@ -51,7 +53,7 @@ export async function saveNode(api: DockerApi, id: string, snapshot: SnapshotId,
       [labelKeys.node]: node,
       [labelKeys.copyOf]: volume,
     });
-    await copyVolume(api, { image, from: volume, to: copy, snapshot }, signal);
+    await copyVolume(api, { image: originalImage, from: volume, to: copy, snapshot }, signal);
   }
   signal.throwIfAborted();
   await saveDisk(api, id, snapshot, signal);
@@ -69,7 +71,10 @@ async function inspectNodeImage(
   return { node: config.Labels?.[labelKeys.node] ?? '', image: config.Labels?.[labelKeys.image] ?? config.Image };
 }
 
-/** Saves the disk of a node as an image. For virtual machines, this includes their volumes and their memory. */
+/**
+ * Saves the disk of a node as an image. The engine for local virtual machines also calls this, through its own Docker
+ * API. There, the image includes the node's volumes and memory.
+ */
 export async function saveDisk(api: DockerApi, id: string, snapshot: SnapshotId, signal: AbortSignal): Promise<void> {
   const { node, image } = await inspectNodeImage(api, id, signal);
   // The image inherits the labels of the container. The `lab` label is cleared so that a container started from it by
@@ -100,10 +105,9 @@ export async function saveDisk(api: DockerApi, id: string, snapshot: SnapshotId,
 }
 
 /**
- * Lists the snapshots of one lab or all labs by grouping their labelled volumes and images. Each snapshot is described
- * by its record, its saved nodes with their sizes, and the operation in progress (`underWay`).
- * With `measure`, the sizes include the copied volumes, which is slow. With `onlyRecords`, the saved nodes are not
- * listed.
+ * Lists the snapshots of one lab or all labs, by grouping their labelled volumes and images.
+ * @param options `measure` adds the copied volumes to the size of each node, which is slow. `onlyRecords` leaves out
+ *   the saved nodes
  */
 export async function listSnapshots(
   api: DockerApi,
@@ -112,45 +116,53 @@ export async function listSnapshots(
 ): Promise<readonly FoundSnapshot[]> {
   const { volumes: allVolumes, images } = await listSnapshotParts(api, lab, /* withImages */ !onlyRecords);
   const isVolumeCopy = ({ Labels: labels }: VolumeInspectInfo) => labels?.[labelKeys.copyOf] !== undefined;
-  const sizes = measure && allVolumes.some(isVolumeCopy) ? await measureVolumeSizes(api) : new Map<string, number>();
-  // The distinct snapshots. The key only serves to remove duplicates.
-  const snapshots = new Map(
-    [...allVolumes, ...images].map((part) => [JSON.stringify(readSnapshotId(part)), readSnapshotId(part)]),
+  const bytesByVolume =
+    measure && allVolumes.some(isVolumeCopy) ? await measureVolumeSizes(api) : new Map<string, number>();
+  const descriptions = listDistinctSnapshots([...allVolumes, ...images]).map(
+    async (snapshot): Promise<FoundSnapshot> => {
+      const snapshotVolumes = allVolumes.filter((volume) => belongsToSnapshot(volume, snapshot));
+      const savedNodes = images
+        .filter((image) => belongsToSnapshot(image, snapshot))
+        .map(async (image) => {
+          const node = getSavedNodeName(image) ?? '';
+          const nodeVolumeCopies = snapshotVolumes.filter(
+            (volume) => isVolumeCopy(volume) && volume.Labels?.[labelKeys.node] === node,
+          );
+          const volumeBytes = nodeVolumeCopies.reduce((sum, { Name: name }) => sum + (bytesByVolume.get(name) ?? 0), 0);
+          const hasUnmeasuredVolumes = nodeVolumeCopies.some(({ Name: name }) => !bytesByVolume.has(name));
+          return {
+            node,
+            bytes: volumeBytes + (await getTopLayerBytes(api, image.Id)),
+            ...(hasUnmeasuredVolumes ? { unmeasured: hasUnmeasuredVolumes } : {}),
+          };
+        });
+      const record = snapshotVolumes
+        .map(({ Labels: labels }) => labels?.[labelKeys.record])
+        .find((label) => label !== undefined);
+      const markerVolume = snapshotVolumes.find(({ Name: name }) => name === getSnapshotMarkerName(snapshot.lab));
+      const operationLabel = markerVolume?.Labels?.[labelKeys.underWay];
+      const operation = operationLabel === 'take' || operationLabel === 'restore' ? operationLabel : null;
+      return { ...snapshot, record: record ?? null, saved: await Promise.all(savedNodes), underWay: operation };
+    },
   );
-  const descriptions = [...snapshots.values()].map(async (snapshot): Promise<FoundSnapshot> => {
-    const snapshotVolumes = allVolumes.filter((volume) => belongsToSnapshot(volume, snapshot));
-    const savedNodes = images
-      .filter((image) => belongsToSnapshot(image, snapshot))
-      .map(async (image) => {
-        const node = getSavedNodeName(image) ?? '';
-        const nodeVolumeCopies = snapshotVolumes.filter(
-          (volume) => isVolumeCopy(volume) && volume.Labels?.[labelKeys.node] === node,
-        );
-        const bytes = nodeVolumeCopies.reduce((sum, { Name: name }) => sum + (sizes.get(name) ?? 0), 0);
-        const unmeasured = nodeVolumeCopies.some(({ Name: name }) => !sizes.has(name));
-        return { node, bytes: bytes + (await getTopLayerBytes(api, image.Id)), ...(unmeasured ? { unmeasured } : {}) };
-      });
-    const record = snapshotVolumes
-      .map(({ Labels: labels }) => labels?.[labelKeys.record])
-      .find((label) => label !== undefined);
-    const markerVolume = snapshotVolumes.find(({ Name: name }) => name === getSnapshotMarkerName(snapshot.lab));
-    const operationLabel = markerVolume?.Labels?.[labelKeys.underWay];
-    const underWay = operationLabel === 'take' || operationLabel === 'restore' ? operationLabel : null;
-    return { ...snapshot, record: record ?? null, saved: await Promise.all(savedNodes), underWay };
-  });
   return Promise.all(descriptions);
 }
 
 /**
- * Removes a snapshot. The record goes last, so that an interrupted removal can be repeated. An image that a node still
- * uses is only untagged, and is removed with the last such node (`removeUnusedDisk`).
+ * Removes a snapshot. The volume with the record goes last, so that an interrupted removal can be repeated. An image
+ * that a node still uses is only untagged. `removeUnusedDisk` removes that image when its last node is gone.
  */
-export async function removeSnapshot(api: DockerApi, kind: 'docker' | 'podman', snapshot: SnapshotId): Promise<void> {
+export async function removeSnapshot(
+  api: DockerApi,
+  engineKind: 'docker' | 'podman',
+  snapshot: SnapshotId,
+): Promise<void> {
   const { volumes: allVolumes, images } = await listSnapshotParts(api, snapshot.lab);
   for (const image of images.filter((candidate) => belongsToSnapshot(candidate, snapshot))) {
-    await untagImage(api, kind, getSavedImageTag(snapshot, getSavedNodeName(image) ?? ''), image.Id);
+    await untagImage(api, engineKind, getSavedImageTag(snapshot, getSavedNodeName(image) ?? ''), image.Id);
     await removeUnusedDisk(api, image.Id);
-    // The parent may be the disk of an already removed snapshot, which existed only because this image depended on it.
+    // The parent image may be the disk of a removed snapshot, which could not be deleted while this image was based on
+    // it.
     if (image.ParentId) await removeUnusedDisk(api, image.ParentId);
   }
   const names = allVolumes.filter((volume) => belongsToSnapshot(volume, snapshot)).map(({ Name: name }) => name);
@@ -180,6 +192,11 @@ const readSnapshotId = ({ Labels: labels }: Pick<VolumeInspectInfo, 'Labels'>): 
   lab: labels?.[labelKeys.snapshotOf] ?? '',
   name: labels?.[labelKeys.snapshot] ?? '',
 });
+
+function listDistinctSnapshots(parts: readonly Pick<VolumeInspectInfo, 'Labels'>[]): readonly SnapshotId[] {
+  const snapshotsByKey = new Map(parts.map((part) => [JSON.stringify(readSnapshotId(part)), readSnapshotId(part)]));
+  return [...snapshotsByKey.values()];
+}
 
 function belongsToSnapshot(part: Pick<VolumeInspectInfo, 'Labels'>, { lab, name }: SnapshotId): boolean {
   const owner = readSnapshotId(part);
@@ -216,10 +233,11 @@ export async function fillVolumes(
   const { Config: config } = await api.withClient({ purpose: 'inspect a saved disk', signal }, (docker) =>
     docker.getImage(getSavedImageTag(snapshot, node)).inspect(),
   );
-  // Use the original node image, since a container of the saved disk would inherit the labels of a node.
-  const image = config.Labels?.[labelKeys.image] ?? '';
+  // Each volume is copied in a helper container. That container runs the original node image: from the saved disk, it
+  // would inherit the labels of a node.
+  const originalImage = config.Labels?.[labelKeys.image] ?? '';
   const copies = nodeVolumes.map((volume) => ({
-    image,
+    image: originalImage,
     from: getSavedVolumeName(volume.name, snapshot),
     to: volume.name,
     snapshot,
@@ -241,7 +259,7 @@ export async function removeUnusedDisk(api: DockerApi, imageId: string): Promise
   if (isGone || hasOtherTag) return;
   // An image without a tag is removed by its id.
   const [name = imageId] = tags;
-  // 409: another node runs on it, or a later snapshot is based on it.
+  // The status 409 means that a node runs on the image, or that a later snapshot is based on it.
   await api.withClient({ purpose: 'remove a saved disk', acceptedStatuses: [404, 409] }, (docker) =>
     docker.getImage(name).remove(),
   );
@@ -251,28 +269,28 @@ export async function removeUnusedDisk(api: DockerApi, imageId: string): Promise
  * Untags an image, even while a node uses it. A forced removal would not do: Podman would also remove the node, and
  * Docker 20.10 would remove the image of a stopped node, which then could not be saved again.
  */
-async function untagImage(api: DockerApi, kind: 'docker' | 'podman', tag: string, id: string): Promise<void> {
-  const purposeText = `remove ${tag}`;
-  if (kind === 'podman') {
+async function untagImage(api: DockerApi, engineKind: 'docker' | 'podman', tag: string, id: string): Promise<void> {
+  const purpose = `remove ${tag}`;
+  if (engineKind === 'podman') {
     await api.json({
       method: 'POST',
       path: `/v4.0.0/libpod/images/${encodeURIComponent(tag)}/untag`,
-      purpose: purposeText,
+      purpose: purpose,
       acceptedStatuses: [404],
     });
     return;
   }
-  const remove = () =>
-    api.withClient({ purpose: purposeText, acceptedStatuses: [404] }, (docker) => docker.getImage(tag).remove());
+  const removeTag = () =>
+    api.withClient({ purpose: purpose, acceptedStatuses: [404] }, (docker) => docker.getImage(tag).remove());
   try {
-    await remove();
+    await removeTag();
   } catch (error) {
     if (!(error instanceof LabError) || error.code !== 'engine/conflict') throw error;
     // Docker refuses to remove the last tag of an image that is in use, so add another tag first.
-    await api.withClient({ purpose: purposeText }, (docker) =>
+    await api.withClient({ purpose: purpose }, (docker) =>
       docker.getImage(id).tag({ repo: inUseRepository, tag: id.slice(-12) }),
     );
-    await remove();
+    await removeTag();
   }
 }
 

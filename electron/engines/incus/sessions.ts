@@ -9,12 +9,12 @@ import { getInstancePath, isMachineId } from './instance.ts';
 import { retryWhileBooting } from './machines.ts';
 
 /**
- * A shell wrapper that runs a command in its own process session, waits for it, and returns its exit code. When the
- * client disconnects, Incus kills the process that it started. That process is only the wrapper, so the command can
- * finish, as it does on a container engine.
- * Descriptor 3 hands stdin to the command, since a background job would get /dev/null. The first argument is the exec
- * marker, an environment variable by which the command can be found and killed. It is set through `env`, so that the
- * wrapper does not carry it.
+ * A shell wrapper that runs a command in its own process session, waits for it, and returns its exit code.
+ * - When the client disconnects, Incus kills the process that it started. That process is only the wrapper, so the
+ *   command can finish, as it does on a container engine.
+ * - Descriptor 3 hands stdin to the command, since a background job would get /dev/null.
+ * - The first argument is `NAME=TAG`, the environment variable by which the command is found and killed. `env` sets it
+ *   for the command only, not for the wrapper.
  */
 const newSessionScript = `exec 3<&0; setsid env "$@" <&3 3<&- & exec 3<&- </dev/null; wait $!`;
 
@@ -26,12 +26,11 @@ const exitCodeTimeoutMs = 10_000;
  * host is lost.
  */
 export class IncusSessions implements NodeSessions {
-  /** The streams of running commands, each with the id of its node. */
-  readonly #running = new Map<ExecStream, string>();
-  /** The last known host of each node, by node id. */
-  readonly #hosts = new Map<string, string>();
-  /** For each virtual machine, by id, the start time of the boot in which its agent has responded. */
-  readonly #booted = new Map<string, FoundNode['since']>();
+  readonly #nodeIdsByOpenStream = new Map<ExecStream, string>();
+  /** The last known host of each node. */
+  readonly #hostsByNodeId = new Map<string, string>();
+  /** For each virtual machine whose Incus agent has responded, the time at which the machine was started. */
+  readonly #bootTimesByNodeId = new Map<string, FoundNode['since']>();
 
   constructor(
     private readonly api: IncusApi,
@@ -46,37 +45,43 @@ export class IncusSessions implements NodeSessions {
 
   /** Records which host a node is on. */
   rememberHost({ id, host }: FoundNode): void {
-    if (host !== undefined) this.#hosts.set(id, host);
+    if (host !== undefined) this.#hostsByNodeId.set(id, host);
   }
 
   /**
    * Waits until the Incus agent in a booting virtual machine responds. Returns at once for a container, for a machine
-   * that is not running, and for one that has responded since its start (`node.since`). It probes by reading a file,
-   * because a command would be accepted first and only fail afterwards.
+   * that is not running, and for one whose agent has already responded during this boot. The probe reads a file,
+   * because Incus would accept a command even without the agent, and only fail afterwards.
    */
   async waitForBoot(id: string, signal?: AbortSignal): Promise<void> {
     const node = isMachineId(id) ? await this.inspectNode(id) : null;
-    if (node?.state !== 'running' || this.#booted.get(id) === node.since) return;
-    const call = { method: 'GET', path: `${getInstancePath(id)}/files`, query: { path: '/etc/hostname' } } as const;
+    if (node?.state !== 'running') return;
+    const hasRespondedDuringThisBoot = this.#bootTimesByNodeId.get(id) === node.since;
+    if (hasRespondedDuringThisBoot) return;
+    const probeRequest = {
+      method: 'GET',
+      path: `${getInstancePath(id)}/files`,
+      query: { path: '/etc/hostname' },
+    } as const;
     await retryWhileBooting(
       this.api,
-      () => this.api.file({ ...call, purpose: `reach ${node.node}` }, /* maxBytes */ 0),
+      () => this.api.file({ ...probeRequest, purpose: `reach ${node.node}` }, /* maxBytes */ 0),
       signal,
     );
-    this.#booted.set(id, node.since);
+    this.#bootTimesByNodeId.set(id, node.since);
   }
 
-  async start(id: string, command: readonly string[], options: SessionOptions): Promise<ExecSession> {
+  async start(id: string, argv: readonly string[], options: SessionOptions): Promise<ExecSession> {
     await this.waitForBoot(id, options.signal);
-    const session = await startExec(this.api, id, command, options);
-    this.#running.set(session.stream, id);
-    session.stream.once('close', () => this.#running.delete(session.stream));
+    const session = await startExec(this.api, id, argv, options);
+    this.#nodeIdsByOpenStream.set(session.stream, id);
+    session.stream.once('close', () => this.#nodeIdsByOpenStream.delete(session.stream));
     return session;
   }
 
   /** Closes the command streams of all nodes on a lost host, which would otherwise hang. */
   dropHostStreams(host: string): void {
-    for (const [stream, id] of this.#running) if (this.#hosts.get(id) === host) stream.destroy();
+    for (const [stream, id] of this.#nodeIdsByOpenStream) if (this.#hostsByNodeId.get(id) === host) stream.destroy();
   }
 }
 
@@ -84,18 +89,18 @@ export class IncusSessions implements NodeSessions {
 async function startExec(
   api: IncusApi,
   id: string,
-  command: readonly string[],
+  argv: readonly string[],
   { tty, stdin, environment, signal }: SessionOptions,
 ): Promise<ExecSession & { readonly stream: ExecStream }> {
-  const mark = randomUUID();
-  const what = 'run a command in the node';
+  const execTag = randomUUID();
+  const purpose = 'run a command in the node';
   const operation = await api.json<IncusOperation>({
     method: 'POST',
     path: `${getInstancePath(id)}/exec`,
-    purpose: what,
+    purpose: purpose,
     body: {
-      command: tty ? command : ['sh', '-c', newSessionScript, 'sh', `${execMarkerVariable}=${mark}`, ...command],
-      environment: { ...environment, ...(tty ? { [execMarkerVariable]: mark } : {}) },
+      command: tty ? argv : ['sh', '-c', newSessionScript, 'sh', `${execMarkerVariable}=${execTag}`, ...argv],
+      environment: { ...environment, ...(tty ? { [execMarkerVariable]: execTag } : {}) },
       interactive: tty,
       'wait-for-websocket': true,
     },
@@ -103,12 +108,12 @@ async function startExec(
   });
   const secrets = operation.metadata?.['fds'] as Readonly<Record<string, string>>;
   const path = `/operations/${operation.id}/websocket`;
-  const sockets = await openSockets(secrets, (secret) => api.socket(path, { secret }, what));
+  const sockets = await openSockets(secrets, (secret) => api.socket(path, { secret }, purpose));
   const stream = new ExecStream(sockets);
   if (!stdin) stream.end();
   const getStatus = trackExitCode(api, operation.id, stream);
   return {
-    mark,
+    mark: execTag,
     stream,
     exitCode: () => Promise.resolve(getStatus()),
     resize: (cols, rows) => {
@@ -134,28 +139,28 @@ async function openSockets(
     otherSecrets.map(async ([name, secret]) => [name, await open(secret)] as const),
   );
   const sockets = openResults.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
-  const failed = openResults.find((result) => result.status === 'rejected');
-  if (failed === undefined) return { ...Object.fromEntries(sockets), control } as unknown as ExecSockets;
+  const firstFailure = openResults.find((result) => result.status === 'rejected');
+  if (firstFailure === undefined) return { ...Object.fromEntries(sockets), control } as unknown as ExecSockets;
   for (const socket of [control, ...sockets.map(([, socket]) => socket)]) socket.terminate();
-  throw failed.reason;
+  throw firstFailure.reason;
 }
 
 /**
- * Fetches the exit code as soon as the command has exited, since Incus soon discards it. Returns a function that gives
- * the current status.
+ * Fetches the exit code as soon as the command has exited, since Incus soon discards it. Returns a function that says
+ * whether the command still runs, and with which code it exited.
  */
 function trackExitCode(
   api: IncusApi,
-  operation: string,
+  operationId: string,
   stream: ExecStream,
 ): () => { readonly running: boolean; readonly code: number | null } {
   let status: { readonly running: boolean; readonly code: number | null } = { running: true, code: null };
-  let isRequested = false;
+  let hasRequestedExitCode = false;
   const fetchExitCode = async () => {
-    if (isRequested) return;
-    isRequested = true;
+    if (hasRequestedExitCode) return;
+    hasRequestedExitCode = true;
     try {
-      const { metadata } = await api.wait(operation, {
+      const { metadata } = await api.wait(operationId, {
         purpose: 'read the exit code of a command',
         timeout: exitCodeTimeoutMs,
       });

@@ -21,24 +21,24 @@ const installCommands = {
 };
 
 /**
- * Checks whether virtual machines can run on this computer, and whether with KVM or emulated. `accelerator` is null if
- * they cannot run.
+ * Checks whether virtual machines can run on this computer. The result's `accelerator` says whether they use KVM or are
+ * emulated, and is null if they cannot run.
  */
 export async function checkQemuHealth(
   host: HostEnvironment,
 ): Promise<{ readonly health: EngineHealth; readonly accelerator: Accelerator | null }> {
-  const unknownFacts = { engine: 'vm', version: null, apiVersion: null, cores: null, memoryMiB: null, tried: [] };
+  const defaultFacts = { engine: 'vm', version: null, apiVersion: null, cores: null, memoryMiB: null, tried: [] };
   if (host.platform !== 'linux' || process.arch !== 'x64') {
     const message = 'Virtual machines only run on Linux with an x86-64 processor.';
-    return { health: { ...unknownFacts, state: 'missing', message, fix: '' }, accelerator: null };
+    return { health: { ...defaultFacts, state: 'missing', message, fix: '' }, accelerator: null };
   }
   const isInstalled = await Promise.all(requiredPrograms.map((name) => hasProgram(host, name)));
-  const missing = requiredPrograms.filter((_, index) => isInstalled[index] !== true);
-  if (missing.length > 0) {
-    const message = `Virtual machines need QEMU. Not found: ${missing.join(', ')}.`;
+  const missingPrograms = requiredPrograms.filter((_, index) => isInstalled[index] !== true);
+  if (missingPrograms.length > 0) {
+    const message = `Virtual machines need QEMU. Not found: ${missingPrograms.join(', ')}.`;
     return {
       health: {
-        ...unknownFacts,
+        ...defaultFacts,
         state: 'missing',
         message,
         fix: (await hasProgram(host, 'dnf')) ? installCommands.dnf : installCommands.apt,
@@ -50,19 +50,19 @@ export async function checkQemuHealth(
   const version = /version (\S+)/.exec(stdout)?.[1] ?? null;
   if (version !== null && version.localeCompare(minQemuVersion, 'en', { numeric: true }) < 0) {
     const message = `Virtual machines need QEMU ${minQemuVersion} or later, as in Debian 12 and Ubuntu 24.04. This is ${version}.`;
-    return { health: { ...unknownFacts, state: 'missing', version, message, fix: '' }, accelerator: null };
+    return { health: { ...defaultFacts, state: 'missing', version, message, fix: '' }, accelerator: null };
   }
   // The boot kit (kernel, modules and agent) is built from apt packages. Without apt, the user has to download it.
-  const kit = getKitFolder(getVmFolders(host));
-  if (!(await fileExists(kit)) && !(await hasProgram(host, 'apt-get'))) {
-    const archive = `quorate-${basename(kit)}.tar.gz`;
+  const bootKitFolder = getKitFolder(getVmFolders(host));
+  if (!(await fileExists(bootKitFolder)) && !(await hasProgram(host, 'apt-get'))) {
+    const archive = `quorate-${basename(bootKitFolder)}.tar.gz`;
     const message = `Virtual machines need a kernel. Download ${archive} from the release of this version of Quorate.`;
-    const fix = `${formatShellLine(['mkdir', '-p', dirname(kit)])} && ${formatShellLine(['tar', '-xzf', archive, '-C', dirname(kit)])}`;
-    return { health: { ...unknownFacts, state: 'missing', message, fix }, accelerator: null };
+    const fix = `${formatShellLine(['mkdir', '-p', dirname(bootKitFolder)])} && ${formatShellLine(['tar', '-xzf', archive, '-C', dirname(bootKitFolder)])}`;
+    return { health: { ...defaultFacts, state: 'missing', message, fix }, accelerator: null };
   }
-  const accelerator = await findAccelerator(kit);
+  const accelerator = await findAccelerator(bootKitFolder);
   const health: EngineHealth = {
-    ...unknownFacts,
+    ...defaultFacts,
     state: 'ready',
     version,
     cores: cpus().length,

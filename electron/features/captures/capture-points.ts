@@ -10,7 +10,6 @@ import type { TapPoint } from './taps/tap.ts';
 export interface CapturePoint extends TapPoint {
   /** The node as the engine listed it when the capture began. */
   readonly foundNode: FoundNode;
-  /** The network's name in the engine. */
   readonly fullName: string;
 }
 
@@ -27,26 +26,28 @@ export const canReceivePackets = ({ state }: FoundNode): boolean => state === 'r
  */
 export function selectCapturePoints(
   lab: string,
-  found: FoundResources,
+  resources: FoundResources,
   request: CaptureRequest,
 ): { readonly points: readonly CapturePoint[]; readonly notes: readonly string[] } {
   checkRequest(request);
-  const rolesByFullName = selectNetworks(lab, found, request.network);
+  const rolesByEngineName = selectNetworks(lab, resources, request.network);
   const requestedNodes = [...new Set(request.nodes)].map((name) => {
-    const node = found.nodes.find((one) => one.node === name);
-    if (node === undefined) throw unknownNode(lab, name, found.nodes);
+    const node = resources.nodes.find((one) => one.node === name);
+    if (node === undefined) throw unknownNode(lab, name, resources.nodes);
     return node;
   });
   const nodes =
-    requestedNodes.length > 0 ? requestedNodes : found.nodes.toSorted((a, b) => compareNames(a.node, b.node));
+    requestedNodes.length > 0 ? requestedNodes : resources.nodes.toSorted((a, b) => compareNames(a.node, b.node));
   const points = nodes.filter(canReceivePackets).flatMap((node) =>
-    node.attached.flatMap(({ network: fullName }) => {
-      const network = rolesByFullName.get(fullName);
-      return network === undefined ? [] : [{ node: node.node, network, foundNode: node, fullName }];
+    node.attached.flatMap(({ network: engineNetworkName }) => {
+      const role = rolesByEngineName.get(engineNetworkName);
+      return role === undefined
+        ? []
+        : [{ node: node.node, network: role, foundNode: node, fullName: engineNetworkName }];
     }),
   );
   const uncapturedNodes = nodes.filter((node) => !points.some((point) => point.foundNode === node));
-  const describeAbsence = (node: FoundNode) =>
+  const describeWhyUncaptured = (node: FoundNode) =>
     canReceivePackets(node) ? `is not connected to ${request.network ?? 'a network of the lab'}` : `is ${node.state}`;
   if (points.length === 0) {
     const [firstUncaptured] = uncapturedNodes;
@@ -56,7 +57,7 @@ export function selectCapturePoints(
       : `\`quorate start ${lab} ${firstUncaptured.node}\``;
     throw new LabError(
       'node/not-running',
-      uncapturedNodes.map((node) => `${node.node} ${describeAbsence(node)}.`).join(' '),
+      uncapturedNodes.map((node) => `${node.node} ${describeWhyUncaptured(node)}.`).join(' '),
       {
         fix,
       },
@@ -70,13 +71,13 @@ export function selectCapturePoints(
     );
   return {
     points,
-    notes: uncapturedNodes.map((node) => `${node.node} ${describeAbsence(node)}, so nothing is captured there.`),
+    notes: uncapturedNodes.map((node) => `${node.node} ${describeWhyUncaptured(node)}, so nothing is captured there.`),
   };
 }
 
 function checkRequest({ nodes, link, filter = '' }: CaptureRequest): void {
-  if (link === true && new Set(nodes).size === 1)
-    throw new LabError('input/invalid', 'A link needs two different nodes.', { field: 'nodes' });
+  const isLinkToItself = link === true && new Set(nodes).size === 1;
+  if (isLinkToItself) throw new LabError('input/invalid', 'A link needs two different nodes.', { field: 'nodes' });
   if (filter.length > maxFilterLength || filter.includes('\0'))
     throw new LabError('input/invalid', `A filter must be text of at most ${maxFilterLength} characters.`, {
       field: 'filter',
@@ -86,16 +87,17 @@ function checkRequest({ nodes, link, filter = '' }: CaptureRequest): void {
 /**
  * Returns the requested network, or all of the lab's, as a map from a network's name in the engine to its role. The
  * role is the network's short name within the lab.
- * @param requestedName the role or the engine's name of the requested network
+ * @param requestedName the role, or the name in the engine, of the requested network
  */
 function selectNetworks(
   lab: string,
-  found: FoundResources,
+  resources: FoundResources,
   requestedName: string | undefined,
 ): ReadonlyMap<string, string> {
-  const allNetworks = found.networks.map(({ name, labels }) => [name, labels[labelKeys.role] ?? name] as const);
-  const chosen = allNetworks.filter((names) => requestedName === undefined || names.includes(requestedName));
-  if (chosen.length > 0 || requestedName === undefined) return new Map(chosen);
+  const allNetworks = resources.networks.map(({ name, labels }) => [name, labels[labelKeys.role] ?? name] as const);
+  if (requestedName === undefined) return new Map(allNetworks);
+  const matchingNetworks = allNetworks.filter(([name, role]) => name === requestedName || role === requestedName);
+  if (matchingNetworks.length > 0) return new Map(matchingNetworks);
   throw new LabError('input/unknown', `${lab} has no network "${requestedName}".`, {
     field: 'network',
     fix: `It has ${allNetworks.map(([, networkRole]) => networkRole).join(', ')}.`,
@@ -103,16 +105,16 @@ function selectNetworks(
 }
 
 /** Returns why nothing can be captured at a point any more, e.g. `node-1 has stopped`. Null if no reason is known. */
-export function describeLostCapturePoint(point: CapturePoint, current: FoundResources): string | null {
+export function describeLostCapturePoint(point: CapturePoint, currentResources: FoundResources): string | null {
   const { foundNode: original, node: name } = point;
-  const node = current.nodes.find((one) => one.node === name);
+  const node = currentResources.nodes.find((one) => one.node === name);
   if (node === undefined) return `${name} was removed`;
   if (node.id !== original.id) return `${name} was replaced`;
   // The engine does not respond, so nothing is known about the node.
   if (node.state === 'unreachable') return null;
   if (!canReceivePackets(node)) return `${name} has stopped`;
-  if (node.state === 'running' && original.state === 'running' && node.since !== original.since)
-    return `${name} was restarted`;
+  const hasNewStartTime = node.state === 'running' && original.state === 'running' && node.since !== original.since;
+  if (hasNewStartTime) return `${name} was restarted`;
   const isAttached = node.attached.some(({ network }) => network === point.fullName);
   return isAttached ? null : `${name} was disconnected`;
 }

@@ -11,19 +11,20 @@ import { postgresRoleWords } from './server-state.ts';
 export function missingRoles(databases: readonly DatabaseView[], nodes: readonly string[]): string | null {
   const database = databases.find(({ protocol }) => protocol === 'postgres-stream');
   if (database === undefined) return 'PostgreSQL is not observed yet';
-  const missingRole = checkActiveWithFollowers(database, nodes, postgresRoleWords, (node) =>
+  const roleProblem = checkActiveWithFollowers(database, nodes, postgresRoleWords, (node) =>
     missingStandby(database, node),
   );
-  // Ignore an outage that only affects the clients or a disk, because it does not keep a standby from joining.
+  // An outage that affects only the clients or only some writes does not keep a standby from joining.
   const isUnrelatedOutage = database.clientCheck?.works === false || database.outage?.partly === true;
-  return missingRole ?? (isUnrelatedOutage ? null : (database.outage?.why ?? null));
+  const outageReason = isUnrelatedOutage ? null : (database.outage?.why ?? null);
+  return roleProblem ?? outageReason;
 }
 
 /** Returns why a standby does not replicate yet, or null if it does. */
 export function missingStandby(database: DatabaseView, node: string): string | null {
   // The lag comes from the primary's list of its standbys, and is null until the standby appears there.
-  const isListed = findReplica(database, node)?.sync?.lag !== null;
-  return checkFollowing(database, node) ?? (isListed ? null : 'the primary does not list it yet');
+  const isListedByPrimary = findReplica(database, node)?.sync?.lag !== null;
+  return checkFollowing(database, node) ?? (isListedByPrimary ? null : 'the primary does not list it yet');
 }
 
 /** Returns the step that waits until one server is the primary and the others replicate from it. */
@@ -38,7 +39,7 @@ export function postgresHealthStep(nodes: readonly string[]): StepOf<'wait'> {
   };
 }
 
-/** Builds the query that shows what the primary reports about its standbys. */
+/** Builds the command that shows what the primary reports about its standbys. */
 export const replicationStatusCommand = (node: string) =>
   psqlCommand(
     node,

@@ -22,7 +22,7 @@ import { postgresData } from './data.ts';
 
 const database = { id: 'postgres', title: 'PostgreSQL', short: 'PostgreSQL', ...streamingReplication } as const;
 
-const printPassword = `sed -n 's/^.*:${appRoleName}://p' ${clientPasswordFile}`;
+const printPasswordCommand = `sed -n 's/^.*:${appRoleName}://p' ${clientPasswordFile}`;
 
 const info: Omit<RecipeInfo, 'actions'> = {
   kind: 'postgres',
@@ -61,7 +61,7 @@ const info: Omit<RecipeInfo, 'actions'> = {
       title: 'PostgreSQL',
       port: 5432,
       commands: [
-        `PGPASSWORD=$(quorate exec -n $lab $node -- ${printPassword}) psql -h 127.0.0.1 -p $port -U ${appRoleName} ${appRoleName}`,
+        `PGPASSWORD=$(quorate exec -n $lab $node -- ${printPasswordCommand}) psql -h 127.0.0.1 -p $port -U ${appRoleName} ${appRoleName}`,
       ],
       where: { setting: 'form', is: true },
     },
@@ -70,13 +70,13 @@ const info: Omit<RecipeInfo, 'actions'> = {
   canResize: true,
 };
 
-/** Describes the lab's clients for the observer, which logs in as they do to test whether they can write. */
+/** Describes the lab's clients. The observer logs in like a client, to test whether clients can write. */
 const describeClients = (lab: string): PostgresClientProfile => ({
   name: appRoleName,
   passwordFile: clientPasswordFile,
   needsPrivateFile: true,
   findPassword: (text, hosts) => findPgpassPassword(text, { hosts, user: appRoleName, database: appRoleName }),
-  printPassword,
+  printPassword: printPasswordCommand,
   recreateAdvice: advise(lab, `This creates the role and the database ${appRoleName} again, without its tables`, {
     do: 'finish',
   }),
@@ -99,8 +99,8 @@ export const postgres = defineRecipe({
   startsActive: listDatabasesStartingAsPrimary,
   addMember: planStandbyAddition,
   removeMember: planPostgresNodeRemoval,
-  // Wait for PostgreSQL's tools from an interrupted plan, because they work in the data directory that the next plan
-  // would use.
+  // An interrupted plan may have left PostgreSQL's tools running. Wait for them, since the next plan would use the same
+  // data directory.
   waitUntilIdle: (node) =>
     on(
       node,

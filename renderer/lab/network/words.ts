@@ -1,7 +1,7 @@
 import type { PortState } from '../../../shared/network/network.ts';
 import { formatTimeAgo, formatTimeOfDay, formatCountWithNoun } from '../../lib/format.ts';
 
-const switches = (number: number) => formatCountWithNoun(number, 'switch', 'switches');
+const switches = (count: number) => formatCountWithNoun(count, 'switch', 'switches');
 
 /** The texts of the Network view, its side panel and the packet trace. */
 export const networkWords = {
@@ -14,8 +14,8 @@ export const networkWords = {
   },
   kinds: { switch: 'logical switch', router: 'logical router', switchPort: 'switch port', routerPort: 'router port' },
   switches,
-  routers: (number: number) => formatCountWithNoun(number, 'router'),
-  ports: (number: number) => (number === 0 ? 'no ports' : formatCountWithNoun(number, 'port')),
+  routers: (count: number) => formatCountWithNoun(count, 'router'),
+  ports: (count: number) => (count === 0 ? 'no ports' : formatCountWithNoun(count, 'port')),
   states: {
     up: 'up',
     down: 'not up',
@@ -41,15 +41,15 @@ export const networkWords = {
     emptyText: (command: string) => `OVN Northbound has no switches or routers. Try: ${command}`,
     northboundSilent: 'OVN Northbound does not respond. This is the last known network.',
     southboundSilent: 'OVN Southbound does not respond, so the state of ports and gateways is unknown.',
-    tooLarge: (boxes: number, lines: number) =>
-      `This network is too large to draw. The limit is ${boxes} switches and routers, and ${lines} connections.`,
-    failed: (why: string) => `The network could not be arranged. ${why}`,
+    tooLarge: (maxSwitchesAndRouters: number, maxConnections: number) =>
+      `This network is too large to draw. The limit is ${maxSwitchesAndRouters} switches and routers, and ${maxConnections} connections.`,
+    failed: (reason: string) => `The network could not be arranged. ${reason}`,
     notLoaded: 'The layout program did not load.',
     tooSlow: (seconds: number) => `The layout took more than ${seconds} s.`,
     again: 'Try again',
     list: 'Show as a list',
     listed: 'Switches and routers',
-    first: (shown: number, all: number) => `The first ${shown} of ${all}. Search to find the others.`,
+    first: (shownCount: number, total: number) => `The first ${shownCount} of ${total}. Search to find the others.`,
     export: 'Export the picture',
     svg: 'Save as SVG',
     png: 'Save as PNG',
@@ -60,16 +60,17 @@ export const networkWords = {
     name: 'Find a name or address',
     placeholder: 'Name or address',
     none: 'Nothing has this name or address.',
-    count: (at: number, all: number) => (at === 0 ? `${all} found` : `${at} of ${all}`),
+    /** @param position counts from 1, and is 0 while no match is selected */
+    count: (position: number, total: number) => (position === 0 ? `${total} found` : `${position} of ${total}`),
   },
 
   picture: {
     noRouter: 'no router',
-    routes: (number: number) => formatCountWithNoun(number, 'route'),
-    nat: (number: number) => formatCountWithNoun(number, 'NAT rule'),
-    acls: (number: number) => formatCountWithNoun(number, 'ACL'),
-    balancers: (number: number) => formatCountWithNoun(number, 'load balancer'),
-    morePorts: (number: number) => formatCountWithNoun(number, 'more port'),
+    routes: (count: number) => formatCountWithNoun(count, 'route'),
+    nat: (count: number) => formatCountWithNoun(count, 'NAT rule'),
+    acls: (count: number) => formatCountWithNoun(count, 'ACL'),
+    balancers: (count: number) => formatCountWithNoun(count, 'load balancer'),
+    morePorts: (count: number) => formatCountWithNoun(count, 'more port'),
     on: (node: string) => `on ${node}`,
     droppedBy: (acl: string) => `Dropped by ${acl}`,
     answerDropped: 'Answer dropped',
@@ -91,7 +92,7 @@ export const networkWords = {
     breakNode: (node: string) => `Break ${node}…`,
     traceFrom: 'Trace from here',
     traceTo: 'Trace to here',
-    showAll: (number: number) => `Show all ${number}`,
+    showAll: (count: number) => `Show all ${count}`,
     matched: 'matches the traced packet',
     drops: 'drops the traced packet',
     unparsed: 'ovn-trace cannot parse this',
@@ -144,8 +145,11 @@ export const networkWords = {
     title: (name: string) => `Logical flows of ${name}`,
     loading: 'Reading the flows…',
     filter: 'Filter by stage, match or action',
-    count: (shown: number, found: number, all: number) =>
-      `${found === all ? formatCountWithNoun(all, 'flow') : `${found} of ${formatCountWithNoun(all, 'flow')}`}${shown < found ? `, the first ${shown} are shown` : ''}`,
+    count: (shownCount: number, matchCount: number, total: number) => {
+      const allFlows = formatCountWithNoun(total, 'flow');
+      const matchingFlows = matchCount === total ? allFlows : `${matchCount} of ${allFlows}`;
+      return `${matchingFlows}${shownCount < matchCount ? `, the first ${shownCount} are shown` : ''}`;
+    },
     readOn: (node: string, at: number) => `Read on ${node} at ${formatTimeOfDay(at)} with:`,
     columns: ['Table', 'Priority', 'Match', 'Actions'],
   },
@@ -171,8 +175,8 @@ export const networkWords = {
     age: (ms: number) => `simulated ${ms < 1000 ? 'just now' : formatTimeAgo(ms)}`,
     changed: 'The network has changed since. Trace again to see the current path.',
     hops: 'Path of the packet',
-    where: (kind: string, node: string | null, isBack: boolean) =>
-      `${isBack ? 'back, ' : ''}${kind}${node === null ? '' : ` on ${node}`}`,
+    where: (kind: string, node: string | null, isReply: boolean) =>
+      `${isReply ? 'back, ' : ''}${kind}${node === null ? '' : ` on ${node}`}`,
     states: { passed: 'passed', dropped: 'dropped', unknown: 'not known', unreached: 'not reached' },
     acls: (name: string) => `ACLs of ${name}`,
     group: (name: string) => `port group ${name}`,

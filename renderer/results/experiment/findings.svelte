@@ -3,16 +3,19 @@
   import type { ExperimentView } from '../../../shared/model/experiment.ts';
   import RichText from '../../parts/rich-text.svelte';
 
-  /** An experiment's findings as a list, in its card and its report, followed by what it could not clean up. */
+  /**
+   * Lists an experiment's findings, followed by warnings about what it could not clean up. Used in the experiment's
+   * summary and in its report.
+   */
   interface Props {
-    view: ExperimentView;
+    experiment: ExperimentView;
   }
-  let { view }: Props = $props();
+  let { experiment }: Props = $props();
 </script>
 
 <ul class="t12">
-  {#each listExperimentFindings(view) as finding, index (index)}<li><RichText text={finding} /></li>{/each}
-  {#each view.left as left, index (index)}<li class="c-warn"><RichText text={left} /></li>{/each}
+  {#each listExperimentFindings(experiment) as finding, index (index)}<li><RichText text={finding} /></li>{/each}
+  {#each experiment.left as leftover, index (index)}<li class="c-warn"><RichText text={leftover} /></li>{/each}
 </ul>
 
 <style>

@@ -48,18 +48,18 @@ export const createFileProblem = (file: string, message: string, fix?: string): 
  * @throws LabError 'input/invalid' if it is neither
  */
 export function resolveRecipeFolder(path: string): string {
-  const refuse = (why: string, fix = 'A recipe is a folder with a recipe.yaml and a Dockerfile.') =>
-    new LabError('input/invalid', `${path} is not a recipe: ${why}.`, { field: 'recipe', fix });
-  if (!isAbsolute(path)) throw refuse('the path is not absolute', 'Pass the whole path.');
+  const notARecipeError = (reason: string, fix = 'A recipe is a folder with a recipe.yaml and a Dockerfile.') =>
+    new LabError('input/invalid', `${path} is not a recipe: ${reason}.`, { field: 'recipe', fix });
+  if (!isAbsolute(path)) throw notARecipeError('the path is not absolute', 'Pass the whole path.');
   try {
     const isFolder = statSync(path).isDirectory();
-    if (!isFolder && !isRecipeYamlPath(basename(path))) throw refuse('it is not a folder');
+    if (!isFolder && !isRecipeYamlPath(basename(path))) throw notARecipeError('it is not a folder');
     const folder = realpathSync.native(isFolder ? path : dirname(path));
-    // Check this before reading anything else, since the path could be any folder.
-    if (!readdirSync(folder).some(isRecipeYamlPath)) throw refuse('it has no recipe.yaml');
+    // The path could be any folder, even a huge one, so check for recipe.yaml before anything else is read.
+    if (!readdirSync(folder).some(isRecipeYamlPath)) throw notARecipeError('it has no recipe.yaml');
     return folder;
   } catch (error) {
-    throw error instanceof LabError ? error : refuse(describeFileError(error), 'Check the path.');
+    throw error instanceof LabError ? error : notARecipeError(describeFileError(error), 'Check the path.');
   }
 }
 
@@ -69,15 +69,15 @@ export function resolveRecipeFolder(path: string): string {
  */
 export function readRecipeFolder(folder: string): FolderFiles {
   const collector = new FileCollector();
-  const walk = (parentParts: readonly string[]) => {
-    for (const entry of readdirSync(join(folder, ...parentParts), { withFileTypes: true })) {
-      const parts = [...parentParts, entry.name];
-      if (isIgnoredRecipeFile(entry.name) || !collector.acceptsPath(parts)) continue;
+  const walk = (parentSegments: readonly string[]) => {
+    for (const entry of readdirSync(join(folder, ...parentSegments), { withFileTypes: true })) {
+      const segments = [...parentSegments, entry.name];
+      if (isIgnoredRecipeFile(entry.name) || !collector.acceptsPath(segments)) continue;
       try {
-        if (entry.isDirectory()) walk(parts);
-        else collector.add(parts.join('/'), readWithin(folder, parts, collector.bytesLeft));
+        if (entry.isDirectory()) walk(segments);
+        else collector.add(segments.join('/'), readFileInsideFolder(folder, segments, collector.bytesLeft));
       } catch (error) {
-        collector.refuse(parts.join('/'), `It cannot be part of a recipe: ${describeFileError(error)}.`);
+        collector.refuse(segments.join('/'), `It cannot be part of a recipe: ${describeFileError(error)}.`);
       }
     }
   };
@@ -94,13 +94,13 @@ export function readRecipeFolder(folder: string): FolderFiles {
  * of each entry, so no contents are read. Returns null if the folder or its recipe.yaml is gone.
  */
 export function fingerprintFolder(folder: string): string | null {
-  const stamps: string[] = [];
+  const entryLines: string[] = [];
   const walk = (path: string) => {
     for (const entry of readdirSync(path, { withFileTypes: true })) {
-      if (isIgnoredRecipeFile(entry.name) || stamps.length > folderLimits.files) continue;
+      if (isIgnoredRecipeFile(entry.name) || entryLines.length > folderLimits.files) continue;
       const entryPath = join(path, entry.name);
       const stats = lstatSync(entryPath, { bigint: true });
-      stamps.push(`${entryPath} ${stats.size} ${stats.ctimeNs}`);
+      entryLines.push(`${entryPath} ${stats.size} ${stats.ctimeNs}`);
       if (entry.isDirectory()) walk(entryPath);
     }
   };
@@ -109,20 +109,20 @@ export function fingerprintFolder(folder: string): string | null {
     walk(folder);
   } catch (error) {
     // An error before the first entry means that the folder is gone. A later error becomes part of the fingerprint.
-    if (stamps.length === 0) return null;
-    stamps.push(describeFileError(error));
+    if (entryLines.length === 0) return null;
+    entryLines.push(describeFileError(error));
   }
-  return stamps.join('\n');
+  return entryLines.join('\n');
 }
 
 /** Like {@link readRecipeFolder}, for files that a browser has uploaded. */
 export function readUpload(files: readonly { readonly path: string; readonly base64: string }[]): FolderFiles {
   const collector = new FileCollector();
   for (const { path, base64 } of files) {
-    const parts = path.split('/');
-    if (parts.some((part) => ['', '.', '..'].includes(part)))
+    const segments = path.split('/');
+    if (segments.some((segment) => ['', '.', '..'].includes(segment)))
       collector.refuse(path, 'This is not a path within the folder.');
-    else if (!parts.some(isIgnoredRecipeFile) && collector.acceptsPath(parts))
+    else if (!segments.some(isIgnoredRecipeFile) && collector.acceptsPath(segments))
       collector.add(path, Buffer.from(base64, 'base64'));
   }
   return collector.finish();
@@ -134,11 +134,11 @@ export function decodeUtf8Text(content: Uint8Array): string | null {
 }
 
 /**
- * Reads a regular file, and throws if links lead outside the folder or to a hidden file. Returns null if it is larger
- * than `maxBytes`.
+ * Reads a regular file, or returns null if it is larger than `maxBytes`. Throws if a symbolic link leads outside the
+ * folder or to a hidden file.
  */
-function readWithin(folder: string, parts: readonly string[], maxBytes: number): Buffer | null {
-  const realPath = realpathSync.native(join(folder, ...parts));
+function readFileInsideFolder(folder: string, segments: readonly string[], maxBytes: number): Buffer | null {
+  const realPath = realpathSync.native(join(folder, ...segments));
   const relativePath = relative(folder, realPath);
   if (isAbsolute(relativePath) || relativePath.split(sep)[0] === '..')
     throw new Error('it is a link that leaves the folder');
@@ -148,18 +148,18 @@ function readWithin(folder: string, parts: readonly string[], maxBytes: number):
     if (!stats.isFile()) throw new Error('it is a pipe, a socket or a device');
   };
   requireRegularFile(statSync(realPath));
-  // The file could be replaced after the checks, and opening a pipe would block forever, so open it non-blocking and
-  // check again.
+  // The file could be replaced by a pipe after the checks, and opening a pipe would block forever. So open the file
+  // non-blocking, and check it again.
   const descriptor = openSync(realPath, constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOFOLLOW);
   try {
     const stats = fstatSync(descriptor);
     requireRegularFile(stats);
     if (stats.size > maxBytes) return null;
     const content = Buffer.alloc(stats.size);
-    for (let filled = 0; filled < content.length;) {
-      const count = readSync(descriptor, content, filled, content.length - filled, null);
-      if (count === 0) return content.subarray(0, filled);
-      filled += count;
+    for (let totalBytesRead = 0; totalBytesRead < content.length;) {
+      const bytesRead = readSync(descriptor, content, totalBytesRead, content.length - totalBytesRead, null);
+      if (bytesRead === 0) return content.subarray(0, totalBytesRead);
+      totalBytesRead += bytesRead;
     }
     return content;
   } finally {
@@ -186,14 +186,18 @@ class FileCollector {
     this.#problems.push(createFileProblem(path, message, fix));
   }
 
-  /** Whether a file or folder with this path is to be read. If not, the reason is recorded as a problem. */
-  acceptsPath(parts: readonly string[]): boolean {
+  /**
+   * Counts a file or folder, and returns whether it may be read. If not, the reason is recorded as a problem. After the
+   * first exceeded limit, all entries are rejected without further problems.
+   */
+  acceptsPath(segments: readonly string[]): boolean {
     if (this.#hasReachedLimit) return false;
-    const path = parts.join('/');
+    const path = segments.join('/');
     this.#entryCount++;
-    if (this.#entryCount > folderLimits.files) this.#refuseOverLimit(path, `${folderLimits.files} files and folders`);
-    else if (parts.length > maxDepth) this.refuse(path, `A recipe can have at most ${maxDepth} levels of folders.`);
-    // Quorate's copy must have the same names on every system, so refuse the characters that Windows forbids.
+    if (this.#entryCount > folderLimits.files) this.#addLimitProblem(path, `${folderLimits.files} files and folders`);
+    else if (segments.length > maxDepth) this.refuse(path, `A recipe can have at most ${maxDepth} levels of folders.`);
+    // Quorate's stored copy of the folder must have the same names on every system, so reject the characters that
+    // Windows forbids.
     else if (/[\p{Cc}\p{Cf}\\:*?"<>|]/u.test(path))
       this.refuse(path, 'Its name has a control character or one of \\ : * ? " < > |.', 'Rename it.');
     else return true;
@@ -206,13 +210,13 @@ class FileCollector {
    */
   add(path: string, bytes: Uint8Array | null): void {
     if (bytes === null || bytes.length > this.bytesLeft)
-      return this.#refuseOverLimit(path, `${folderLimits.bytes / 2 ** 20} MiB`);
+      return this.#addLimitProblem(path, `${folderLimits.bytes / 2 ** 20} MiB`);
     this.bytesLeft -= bytes.length;
     try {
       const content = normaliseText(path, bytes);
       // Detect executables by their content, since a checkout, an archive or a browser can lose the mode.
-      const isProgram = /^(#!|\x7fELF)/.test(Buffer.from(content.subarray(0, 4)).toString('latin1'));
-      this.#files.push({ path: path.normalize(), content, mode: isProgram ? 0o755 : 0o644 });
+      const isExecutable = /^(#!|\x7fELF)/.test(Buffer.from(content.subarray(0, 4)).toString('latin1'));
+      this.#files.push({ path: path.normalize(), content, mode: isExecutable ? 0o755 : 0o644 });
     } catch (error) {
       this.refuse(path, `It cannot be read: ${describeFileError(error)}.`);
     }
@@ -226,9 +230,10 @@ class FileCollector {
     const files = this.#files.toSorted((a, b) => (a.path < b.path ? -1 : 1));
     const lowerCasePaths = files.map(({ path }) => path.toLowerCase());
     // Ignoring case, a file clashes if another file has the same path, or the path of one of its parent folders.
+    const isSameOrInside = (path: string | undefined, otherPath: string) => `${path}/`.startsWith(`${otherPath}/`);
     const clashes = files.filter((_, index) =>
       lowerCasePaths.some(
-        (otherPath, otherIndex) => otherIndex !== index && `${lowerCasePaths[index]}/`.startsWith(`${otherPath}/`),
+        (otherPath, otherIndex) => otherIndex !== index && isSameOrInside(lowerCasePaths[index], otherPath),
       ),
     );
     for (const { path } of clashes)
@@ -236,7 +241,7 @@ class FileCollector {
     return { files, problems: this.#problems };
   }
 
-  #refuseOverLimit(path: string, limit: string): void {
+  #addLimitProblem(path: string, limit: string): void {
     this.#hasReachedLimit = true;
     this.refuse(path, `A recipe can have at most ${limit}.`, 'Let the Dockerfile download what is large.');
   }
@@ -250,6 +255,6 @@ class FileCollector {
 function normaliseText(path: string, bytes: Uint8Array): Uint8Array {
   if (isRecipeYamlPath(path) || path === 'Dockerfile') return Buffer.from(decodeText(bytes).text);
   const text = decodeUtf8Text(bytes);
-  // `\r+\n` also matches repeated CRs. The look-behind makes a match begin at the first of them.
+  // Replaces all CRs before an LF. The look-behind keeps the search from starting again inside a run of CRs.
   return text === null ? bytes : Buffer.from(text.replace(/^\ufeff+/, '').replaceAll(/(?<!\r)\r+\n/g, '\n'));
 }

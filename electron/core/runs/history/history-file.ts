@@ -4,8 +4,8 @@ import { historyEntry, maxHistoryEntries, type HistoryEntry } from '../../../../
 import { splitNonEmptyLines, tryParseJson } from '../../../lib/state/state-file.ts';
 
 /** One line of a lab's history file (JSON Lines). `pid` is the process that made the change. */
-const storedEntry = v.object({ ...historyEntry.entries, version: v.literal(1), pid: v.number() });
-type StoredEntry = v.InferOutput<typeof storedEntry>;
+const storedEntrySchema = v.object({ ...historyEntry.entries, version: v.literal(1), pid: v.number() });
+type StoredEntry = v.InferOutput<typeof storedEntrySchema>;
 
 /**
  * Parses a history file into its entries, oldest first. Unreadable lines are skipped, and a running entry whose process
@@ -14,7 +14,7 @@ type StoredEntry = v.InferOutput<typeof storedEntry>;
 export function parseHistoryFile(text: string | null): readonly HistoryEntry[] {
   return splitNonEmptyLines(text)
     .map(tryParseJson)
-    .filter((line) => v.is(storedEntry, line))
+    .filter((line) => v.is(storedEntrySchema, line))
     .map((stored) => v.parse(historyEntry, isAbandoned(stored) ? markInterrupted(stored) : stored))
     .toSorted((a, b) => a.startedAt - b.startedAt);
 }
@@ -28,26 +28,27 @@ export function parseHistoryFile(text: string | null): readonly HistoryEntry[] {
  */
 export function upsertHistoryEntry(text: string | null, entry: HistoryEntry): { text: string; isDamaged: boolean } {
   const lines = splitNonEmptyLines(text).map((line) => ({ line, value: tryParseJson(line) }));
-  const readable = lines.filter(({ value }) => value !== undefined);
-  const linesOfThisLab = readable.filter(({ value }) => {
-    if (!v.is(storedEntry, value)) return true; // Written by a later version.
+  const readableLines = lines.filter(({ value }) => value !== undefined);
+  const linesOfThisLab = readableLines.filter(({ value }) => {
+    if (!v.is(storedEntrySchema, value)) return true; // Written by a later version.
     const isFromEarlierLab = entry.kind === 'deploy' && value.id !== entry.id && value.startedAt < entry.startedAt;
     return !isFromEarlierLab;
   });
-  const lineToReplace = linesOfThisLab.find(({ value }) => v.is(storedEntry, value) && value.id === entry.id);
+  const lineToReplace = linesOfThisLab.find(({ value }) => v.is(storedEntrySchema, value) && value.id === entry.id);
   const droppableLines = linesOfThisLab.filter(
-    (one) => one !== lineToReplace && v.is(storedEntry, one.value) && one.value.kind !== 'deploy',
+    (parsedLine) =>
+      parsedLine !== lineToReplace && v.is(storedEntrySchema, parsedLine.value) && parsedLine.value.kind !== 'deploy',
   );
-  // The deploy is never dropped. Of the other entries, keep the newest, and leave one place for `entry`.
+  // The deploy is never dropped. Of the other entries, the newest stay, with one place left for `entry`.
   const retainedCount = maxHistoryEntries - 1;
-  const overLimit = new Set(droppableLines.slice(0, -retainedCount));
+  const linesOverLimit = new Set(droppableLines.slice(0, -retainedCount));
   const newLine = JSON.stringify({ version: 1, pid: process.pid, ...entry } satisfies StoredEntry);
   // An updated entry keeps its position, which orders entries that started in the same millisecond.
   const keptLines = linesOfThisLab
-    .filter((one) => !overLimit.has(one))
-    .map((one) => (one === lineToReplace ? newLine : one.line));
+    .filter((parsedLine) => !linesOverLimit.has(parsedLine))
+    .map((parsedLine) => (parsedLine === lineToReplace ? newLine : parsedLine.line));
   const allLines = lineToReplace === undefined ? [...keptLines, newLine] : keptLines;
-  return { text: `${allLines.join('\n')}\n`, isDamaged: readable.length < lines.length };
+  return { text: `${allLines.join('\n')}\n`, isDamaged: readableLines.length < lines.length };
 }
 
 /** Whether an entry is still marked as running although its process has exited. */

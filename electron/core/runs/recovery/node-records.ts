@@ -19,11 +19,12 @@ export async function writeNodeRecord(
 ): Promise<void> {
   const { nodes } = await engine.list(lab);
   const content = JSON.stringify(record);
-  const written = await Promise.allSettled(
+  const writeResults = await Promise.allSettled(
     nodes.map(({ id }) => engine.copyInto(id, [{ path, content, mode: 0o600 }])),
   );
-  const failed = written.find((one) => one.status === 'rejected');
-  if (failed !== undefined && written.every(({ status }) => status === 'rejected')) throw failed.reason;
+  const firstFailure = writeResults.find((one) => one.status === 'rejected');
+  if (firstFailure !== undefined && writeResults.every(({ status }) => status === 'rejected'))
+    throw firstFailure.reason;
 }
 
 /**
@@ -35,15 +36,17 @@ export async function readNewestNodeRecord<T extends NodeRecord>(
   path: string,
   schema: v.GenericSchema<unknown, T>,
 ): Promise<T | null> {
-  const parse = (content: Uint8Array): readonly T[] => {
+  const parseRecord = (content: Uint8Array): T | null => {
     try {
-      return [v.parse(schema, JSON.parse(Buffer.from(content).toString('utf8')))];
+      return v.parse(schema, JSON.parse(Buffer.from(content).toString('utf8')));
     } catch {
       // Ignore a partly written file. The other nodes have the record too.
-      return [];
+      return null;
     }
   };
-  const files = await Promise.allSettled(nodes.map(({ id }) => engine.copyFrom(id, path)));
-  const stored = files.flatMap((one) => (one.status === 'fulfilled' && one.value !== null ? parse(one.value) : []));
-  return stored.toSorted((a, b) => b.seq - a.seq)[0] ?? null;
+  const readResults = await Promise.allSettled(nodes.map(({ id }) => engine.copyFrom(id, path)));
+  const records = readResults
+    .map((result) => (result.status === 'fulfilled' && result.value !== null ? parseRecord(result.value) : null))
+    .filter((record) => record !== null);
+  return records.toSorted((a, b) => b.seq - a.seq)[0] ?? null;
 }

@@ -12,11 +12,11 @@ import type { ServerEndpoint } from '../../../core/recipes/test-client.ts';
  * @returns a function that stops watching
  */
 export function watchAddress(
-  nodes: ReadonlyMap<string, Pick<NodeSockets, 'listen'>>,
+  socketsByNode: ReadonlyMap<string, Pick<NodeSockets, 'listen'>>,
   address: string,
   onArrival: (node: string, at: Millis | null) => void,
 ): () => void {
-  const unsubscribers = [...nodes].map(([node, sockets]) => {
+  const unsubscribers = [...socketsByNode].map(([node, sockets]) => {
     const parser = new NetlinkAddressParser();
     /** Whether this node has the address. Null until the node has sent its initial list of addresses. */
     let hasAddress: boolean | null = null;
@@ -37,17 +37,20 @@ export function watchAddress(
 }
 
 /**
- * Returns the virtual IP address that clients write to and that the product moves between nodes, with its name, e.g.
- * `VirtualIP`. Null if there is none.
+ * Returns the virtual IP address that clients write to, which the product moves between nodes. Returns null if there is
+ * none.
+ * @param remotes the endpoints to which clients connect
+ * @returns the address, and the name that the product gives it, e.g. `VirtualIP`
  */
 export function findVirtualAddress(
-  { entities }: LabView,
+  { entities: productView }: LabView,
   remotes: readonly ServerEndpoint[],
 ): { readonly name: string; readonly address: string } | null {
-  // A remote without a node is shared by the nodes. The IP address is the second field of e.g. `tcp:10.0.0.100:6641`.
-  const sharedAddresses = remotes.flatMap(({ address, node }) => (node === null ? [address.split(':')[1] ?? ''] : []));
-  for (const { kind, name, facts } of entities?.entities ?? []) {
-    const address = facts.find(({ value }) => sharedAddresses.includes(value))?.value;
+  // A remote that belongs to no single node uses a virtual address. The IP address is the second field of e.g.
+  // `tcp:10.0.0.100:6641`.
+  const virtualAddresses = remotes.flatMap(({ address, node }) => (node === null ? [address.split(':')[1] ?? ''] : []));
+  for (const { kind, name, facts } of productView?.entities ?? []) {
+    const address = facts.find(({ value }) => virtualAddresses.includes(value))?.value;
     if (kind === 'address' && address !== undefined) return { name, address };
   }
   return null;

@@ -17,17 +17,12 @@ import type { Operator } from '../../../core/steps/step.ts';
  * Protects the user's data during a drill on a primary. It compares the replicas twice: before the fault, and before
  * the old primary is made to follow the promoted node. It refuses a step that would lose writes, unless the user forces
  * it.
- * The *candidate* is the node that the drill promotes. After the promotion it is the *survivor*, whose data replaces
- * that of the old primary. A *digest* is a hash of the user's data, without the test rows. `canary.byHand` holds the
- * recipe's commands for a manual promotion, and `recipe.createComparer` creates its comparer of replicas.
  */
 export class DrillGuard {
-  readonly #candidate: string | null;
+  /** The node that the drill promotes. Null if the drill promotes none itself. */
+  readonly #promotionCandidate: string | null;
   readonly #changes: readonly GuardedChange[];
-  /**
-   * The digest of the user's data on the primary, which the promotion candidate also had before the fault. Null if
-   * unknown.
-   */
+  /** A hash of the user's data on the primary before the fault, without the test rows. Null if unknown. */
   digest: string | null = null;
 
   constructor(
@@ -36,8 +31,8 @@ export class DrillGuard {
     private readonly drill: DrillRequest,
     private readonly parameters: DrillParameters,
   ) {
-    this.#candidate = canary.chooseCandidate?.(drill) ?? null;
-    this.#changes = listPlannedChanges(canary, drill, this.#candidate);
+    this.#promotionCandidate = canary.chooseCandidate?.(drill) ?? null;
+    this.#changes = listPlannedChanges(canary, drill, this.#promotionCandidate);
   }
 
   /** Whether anything has to be checked. False unless the drill's target is a primary. */
@@ -52,8 +47,8 @@ export class DrillGuard {
    */
   async beforeFault(operator: Operator): Promise<string> {
     const { recipe, canary, drill, parameters } = this;
-    const digestSpec = this.#candidate === null ? undefined : canary.byHand?.digest;
-    const digestBeforeFault = digestSpec === undefined ? null : await tryReadDigest(digestSpec, operator, drill.target);
+    const digester = this.#promotionCandidate === null ? undefined : canary.byHand?.digest;
+    const digestBeforeFault = digester === undefined ? null : await tryReadDigest(digester, operator, drill.target);
     const forcedDrillArgv = [
       'quorate',
       'drill',
@@ -74,11 +69,12 @@ export class DrillGuard {
       comparer: recipe.createComparer?.(drill),
       consent,
     });
-    const willRejoinAfterPromotion = parameters.restore && this.#candidate !== null && canary.byHand !== undefined;
-    if (willRejoinAfterPromotion && digestSpec === undefined) {
-      const what = `${drill.target} would come back as a primary, and the recipe cannot tell which writes it gets before it follows (\`canary.digest\`)`;
+    const willRejoinAfterPromotion =
+      parameters.restore && this.#promotionCandidate !== null && canary.byHand !== undefined;
+    if (willRejoinAfterPromotion && digester === undefined) {
+      const description = `${drill.target} would come back as a primary, and the recipe cannot tell which writes it gets before it follows (\`canary.digest\`)`;
       acceptedLoss ??= acceptLosses(
-        [{ description: what, advice: 'Run the drill without the repair.' }],
+        [{ description: description, advice: 'Run the drill without the repair.' }],
         consent,
         null,
       );
@@ -99,60 +95,63 @@ export class DrillGuard {
   async beforeRejoin(operator: Operator, waitForView: () => Promise<LabView>, isFinalCheck: boolean): Promise<string> {
     const { recipe, canary, drill, parameters } = this;
     const { byHand } = canary;
-    const survivor = this.#candidate;
+    const promotedNode = this.#promotionCandidate;
     const notComparedText = 'Not compared.';
-    if (survivor === null || byHand === undefined) return notComparedText;
+    if (promotedNode === null || byHand === undefined) return notComparedText;
     const view = await waitForView();
     const wasPrimary = drill.view.databases.some(
       (one) => one.id === canary.database && getTally(one).leader === drill.target,
     );
-    // `hold` makes the old primary refuse writes, and `release` undoes that.
     const writeBlock = isFinalCheck && wasPrimary ? byHand.holdWrites?.(drill.target) : undefined;
-    const { hold = [], release = [] } = writeBlock ?? {};
-    for (const command of hold) await operator.run(command);
+    const { hold: blockCommands = [], release: unblockCommands = [] } = writeBlock ?? {};
+    for (const command of blockCommands) await operator.run(command);
     if (parameters.force === true) return notComparedText;
     const database = view.databases.find(({ id }) => id === canary.database);
     const comparer = recipe.createComparer?.({ ...drill, view });
     if (database === undefined || comparer === undefined) return notComparedText;
-    // This action is not run here. A refusal names it as the way to force the change.
-    const followAction = byHand.chooseFollowAction(drill.target, survivor, true);
+    // This action is not run here. If the guard refuses the change, it names this action as the way to force it.
+    const followAction = byHand.chooseFollowAction(drill.target, promotedNode, /* acceptsWrites */ true);
     const canBlockWrites = byHand.holdWrites !== undefined;
     const canForce = recipe.info.actions.some((one) => one.id === followAction.action && hasForceParameter(one));
     const settings = { ...followAction.settings, ...(canForce ? { force: true } : {}) };
     await runGuard(operator, {
-      changes: [{ does: 'replace', database, source: drill.target, survivor }],
+      changes: [{ does: 'replace', database, source: drill.target, survivor: promotedNode }],
       comparer:
         byHand.digest === undefined ? comparer : ignoringTestRows(comparer, byHand.digest, this.digest, canBlockWrites),
       consent: { force: false, howToForce: quoteRemedy(view.name, { do: 'action', ...followAction, settings }) },
       advice: `${drill.target} ${isFinalCheck ? 'is back in its old role, so the lab is split' : 'stays disconnected'}. Save what you need from it.`,
     }).catch(async (error: unknown) => {
-      for (const command of release) await operator.run(command);
+      for (const command of unblockCommands) await operator.run(command);
       throw error;
     });
     return "Only the drill's own rows.";
   }
 }
 
-/** Lists the promotions and crashes that the fault causes in the databases without elections that the target leads. */
+/**
+ * Lists the promotions and crashes that the fault will cause. Only databases without elections, whose primary is the
+ * target, are considered.
+ */
 function listPlannedChanges(
   canary: CanarySpec,
   { view, target, fault }: DrillRequest,
   candidate: string | null,
 ): readonly GuardedChange[] {
-  const hasSuccessor = candidate !== null || canWrite(view, [target]).can;
+  const hasSuccessor = candidate !== null || canWrite(view, /* withoutNodes */ [target]).can;
   return view.databases
     .filter((database) => !hasVotes(database) && getTally(database).leader === target)
     .flatMap((database): readonly GuardedChange[] => {
       const hasFailoverManager = database.promotedBy !== undefined;
-      // Killing one server leaves the node's other databases alone, unless a failover manager moves them all together.
+      // The fault `process` kills only the server of the canary's database. Another database is only affected if a
+      // failover manager moves them all together.
       if (fault === 'process' && database.id !== canary.database && !hasFailoverManager) return [];
       // The target comes back as the primary if no other node takes its place.
-      const returnsAsItWas = !hasSuccessor || (fault === 'process' && candidate === null);
+      const restartsInOldRole = !hasSuccessor || (fault === 'process' && candidate === null);
       return [
         ...(hasFailoverManager ? [{ does: 'promote', database } as const] : []),
         ...(candidate === null ? [] : [{ does: 'promote', database, candidate } as const]),
         ...(fault === 'kill' || fault === 'process'
-          ? [{ does: 'crash', database, node: target, restartsInOldRole: returnsAsItWas } as const]
+          ? [{ does: 'crash', database, node: target, restartsInOldRole: restartsInOldRole } as const]
           : []),
       ];
     });

@@ -22,13 +22,10 @@ export interface ReplacedReplicas {
 
 /**
  * Runs a recipe's actions (promote, follow and so on) during a trial. An action may erase the test clients' rows, but
- * may erase other data only with the user's consent (`this.force`).
+ * may erase other data only with the user's consent.
  *
  * Some actions have their own guard, which the setting `force` overrides. That guard cannot tell test rows from the
  * user's data. So this class compares the user's data itself, and sets `force` if only test rows are at risk.
- *
- * `canary.byHand` holds the recipe's means for a manual failover. Steps that run with `whole: true` are not interrupted
- * by a cancellation.
  */
 export class TrialActions {
   constructor(
@@ -40,22 +37,22 @@ export class TrialActions {
 
   /**
    * Runs an action, after checking the user's data if the action can overwrite replicas.
-   * @param replaced the affected replicas, if known; otherwise any running node is assumed to be affected
+   * @param replacedReplicas the affected replicas. Default: those that the kind of action may overwrite
    * @throws LabError of the action; 'input/invalid' if it would erase the user's data
    */
-  async run(input: ActionInput, replaced?: ReplacedReplicas): Promise<void> {
+  async run(input: ActionInput, replacedReplicas?: ReplacedReplicas): Promise<void> {
     const { lab } = this.trial;
-    const info = lab.recipe.info.actions.find(({ id }) => id === input.action);
-    const hasOwnGuard = info !== undefined && hasForceParameter(info);
+    const actionInfo = lab.recipe.info.actions.find(({ id }) => id === input.action);
+    const hasOwnGuard = actionInfo !== undefined && hasForceParameter(actionInfo);
     const overwritesReplicas = lab.canary.byHand?.replaceCopies.includes(input.action) === true;
     if (!hasOwnGuard && !overwritesReplicas) return this.runUnchecked(input);
-    const mayForceDemotion = hasOwnGuard && !this.force && info.repairs === 'old primary';
+    const mayForceDemotion = hasOwnGuard && !this.force && actionInfo.repairs === 'old primary';
     const unblockSteps = mayForceDemotion ? await this.#blockWrites(input.node) : [];
     try {
-      await this.#runChecked(input, hasOwnGuard, replaced);
+      await this.#runChecked(input, hasOwnGuard, replacedReplicas);
     } catch (error) {
-      // Unblocking writes fails if the action has left the server stopped. That failure is only shown in its step, so
-      // that the action's error is the one thrown.
+      // Unblocking fails if the action has left the server stopped. That failure is shown in its step, but not thrown,
+      // so that it does not hide the action's error.
       await catchFailureMessage(this.stage.run(unblockSteps, { whole: true }));
       throw error;
     }
@@ -71,24 +68,28 @@ export class TrialActions {
     const commands = node === undefined ? undefined : trial.lab.canary.byHand?.holdWrites?.(node);
     const view = await stage.inspectLab();
     const leaders = trial.listLeaders(view);
-    const usable = listUsableNodes(view);
+    const usableNodes = listUsableNodes(view);
     const isSplit = leaders.length > 1;
-    const isUsableLeader = leaders.some((leader) => leader === node && usable.includes(leader));
+    const isUsableLeader = leaders.some((leader) => leader === node && usableNodes.includes(leader));
     if (commands === undefined || !isSplit || !isUsableLeader) return [];
     await stage.run([commandsStep('hold', `Refuse writes on ${node}`, [commands.hold])], { whole: true });
     return [commandsStep('release', `Accept writes on ${node} again`, [commands.release])];
   }
 
   /**
-   * Compares the user's data, and then runs the action.
+   * Compares the user's data, unless the user has consented to losing it, and then runs the action.
    * - Nothing is at risk: the action runs, with `force` if it has its own guard.
    * - Data is at risk, and the action has its own guard: it runs without `force`, so that guard decides.
    * - Data is at risk otherwise: the action is refused.
    * @param hasOwnGuard whether the action has the setting `force`
    */
-  async #runChecked(input: ActionInput, hasOwnGuard: boolean, replaced: ReplacedReplicas | undefined): Promise<void> {
+  async #runChecked(
+    input: ActionInput,
+    hasOwnGuard: boolean,
+    replacedReplicas: ReplacedReplicas | undefined,
+  ): Promise<void> {
     const { name } = this.trial;
-    const risk = this.force ? null : await this.#describeDataAtRisk(input, replaced);
+    const risk = this.force ? null : await this.#describeDataAtRisk(input, replacedReplicas);
     if (risk !== null && !hasOwnGuard) {
       const { action, node, settings = {} } = input;
       const command = quoteRemedy(name, { do: 'action', action, settings, ...(node === undefined ? {} : { node }) });
@@ -115,30 +116,35 @@ export class TrialActions {
   }
 
   /** Returns why the action may erase the user's data, or null if only test rows are at risk. */
-  async #describeDataAtRisk(input: ActionInput, replaced: ReplacedReplicas | undefined): Promise<string | null> {
+  async #describeDataAtRisk(
+    input: ActionInput,
+    replacedReplicas: ReplacedReplicas | undefined,
+  ): Promise<string | null> {
     const { stage, trial } = this;
-    const digest = trial.lab.canary.byHand?.digest;
-    if (digest === undefined) return 'The data of this recipe cannot be compared.';
-    const { nodes, survivor } = replaced ?? (await this.#inferReplacedReplicas(input));
-    return new UserDataChecker(stage, trial, digest).describeRisk(nodes, survivor);
+    const digester = trial.lab.canary.byHand?.digest;
+    if (digester === undefined) return 'The data of this recipe cannot be compared.';
+    const { nodes, survivor } = replacedReplicas ?? (await this.#inferReplacedReplicas(input));
+    return new UserDataChecker(stage, trial, digester).describeRisk(nodes, survivor);
   }
 
   /**
-   * Works out which replicas an action may overwrite. The repair of an old primary overwrites only that node's replica.
-   * A promotion may overwrite all other running nodes' replicas, and any other action those of all running nodes.
+   * Works out which replicas an action may overwrite:
+   * - The repair of an old primary: only that node's replica.
+   * - A promotion: the replicas of all running nodes except the promoted one.
+   * - Any other action: the replicas of all running nodes.
    */
   async #inferReplacedReplicas({ action, node }: ActionInput): Promise<ReplacedReplicas> {
     const { stage, trial } = this;
     const view = await stage.inspectLab();
-    const info = trial.lab.recipe.info.actions.find(({ id }) => id === action);
-    if (info?.repairs === 'old primary' && node !== undefined) {
+    const actionInfo = trial.lab.recipe.info.actions.find(({ id }) => id === action);
+    if (actionInfo?.repairs === 'old primary' && node !== undefined) {
       // The survivor is only known if exactly one other node leads.
-      const [survivor = null, furtherLeader] = trial.listLeaders(view).filter((one) => one !== node);
-      return { nodes: [node], survivor: furtherLeader === undefined ? survivor : null };
+      const otherLeaders = trial.listLeaders(view).filter((leader) => leader !== node);
+      return { nodes: [node], survivor: otherLeaders.length === 1 ? (otherLeaders[0] ?? null) : null };
     }
-    // Include disconnected nodes, which commands still reach, and nodes that the user has brought back meanwhile.
-    const running = listUsableNodes({ nodes: view.nodes.map((one) => ({ ...one, cut: false })) });
-    if (action !== trial.lab.canary.byHand?.promoteActionId) return { nodes: running, survivor: null };
-    return { nodes: running.filter((one) => one !== node), survivor: node ?? null };
+    // Cut nodes count as running, since commands still reach them.
+    const runningNodes = listUsableNodes({ nodes: view.nodes.map((one) => ({ ...one, cut: false })) });
+    if (action !== trial.lab.canary.byHand?.promoteActionId) return { nodes: runningNodes, survivor: null };
+    return { nodes: runningNodes.filter((one) => one !== node), survivor: node ?? null };
   }
 }

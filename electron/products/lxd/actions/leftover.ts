@@ -43,7 +43,7 @@ export function leftoverActions(dialect: LxdDialect): readonly RecipeAction[] {
         parameters: [forceParameter],
         loses: 'The membership of the node, with all data that only it has.',
       },
-      plan: (lab) => planLeftoverCreation(dialect, lab),
+      plan: (request) => planLeftoverCreation(dialect, request),
     }),
     {
       info: {
@@ -63,7 +63,7 @@ export function leftoverActions(dialect: LxdDialect): readonly RecipeAction[] {
           },
         ],
       },
-      plan: (lab) => planLeftoverRemoval(dialect, lab),
+      plan: (request) => planLeftoverRemoval(dialect, request),
     },
   ];
 }
@@ -71,24 +71,23 @@ export function leftoverActions(dialect: LxdDialect): readonly RecipeAction[] {
 /**
  * Plans the exercise: guards the node's local data, kills its daemon, and deletes its row from the table of members.
  */
-function planLeftoverCreation(dialect: LxdDialect, lab: NodeActionRequest): readonly Step[] {
-  const { node } = lab;
-  const { leader, canLose } = requireKnownQuorum(lab, dialect);
-  // `canLose` is the number of voters that may still fail without a loss of quorum.
-  if (leader === node || canLose === 0) {
-    const why = leader === node ? `${node} leads` : `without ${node} there may be no majority`;
-    throw new LabError('input/invalid', `${why}, so its row cannot be deleted.`, {
+function planLeftoverCreation(dialect: LxdDialect, request: NodeActionRequest): readonly Step[] {
+  const { node } = request;
+  const { leader, canLose: tolerableVoterFailures } = requireKnownQuorum(request, dialect);
+  if (leader === node || tolerableVoterFailures === 0) {
+    const reason = leader === node ? `${node} leads` : `without ${node} there may be no majority`;
+    throw new LabError('input/invalid', `${reason}, so its row cannot be deleted.`, {
       field: 'node',
       fix: 'Choose a member other than the leader, in a lab with at least three voters.',
     });
   }
-  const peer = chooseCommandNode(lab, node);
-  const member = getMemberName(lab.view, node);
+  const commandNode = chooseCommandNode(request, node);
+  const memberName = getMemberName(request.view, node);
   return [
     ...guardNodeLocalEntities(
-      { ...lab, node },
+      { ...request, node },
       memberLocalKinds,
-      getActionConsent('leave-raft-node', lab),
+      getActionConsent('leave-raft-node', request),
       'Choose a member without any.',
     ),
     commandsStep('kill', `Kill the daemon of ${node}`, [killDaemon(dialect, node)], {
@@ -98,11 +97,11 @@ function planLeftoverCreation(dialect: LxdDialect, lab: NodeActionRequest): read
     commandsStep(
       'delete',
       `Delete the row of ${node}`,
-      [[lxdSqlCommand(dialect, peer, 'global', `DELETE FROM nodes WHERE name = '${member}'`)]],
+      [[lxdSqlCommand(dialect, commandNode, 'global', `DELETE FROM nodes WHERE name = '${memberName}'`)]],
       {
         isTemporaryRefusal: isDatabaseLocked,
-        // The deletion cannot be rolled back. If the member can still be shown, the row was not deleted.
-        noWayBack: { hadNoEffect: lxdClientCommand(dialect, peer, 'cluster', 'show', member) },
+        // The deletion cannot be rolled back. If `cluster show` still finds the member, the row was not deleted.
+        noWayBack: { hadNoEffect: lxdClientCommand(dialect, commandNode, 'cluster', 'show', memberName) },
       },
     ),
     {
@@ -111,24 +110,25 @@ function planLeftoverCreation(dialect: LxdDialect, lab: NodeActionRequest): read
       title: `Wait until ${node} is not in the list of members`,
       node,
       timeout: 30_000,
-      unmet: ({ members }) => (members.some(({ name }) => name === member) ? `${member} is still in the list` : null),
-      script: [lxdClientCommand(dialect, peer, 'cluster', 'list')],
+      unmet: ({ members }) =>
+        members.some(({ name }) => name === memberName) ? `${memberName} is still in the list` : null,
+      script: [lxdClientCommand(dialect, commandNode, 'cluster', 'list')],
     },
-    // Query the leader, because the other members drop the server from `raft_nodes` with the next heartbeat, which only
-    // lists members.
+    // Only the leader still has the leftover in `raft_nodes`. The other members drop it with the next heartbeat, which
+    // lists only members.
     commandsStep('show', 'Show that it is not a member but still in Raft', [
       [
-        lxdClientCommand(dialect, peer, 'cluster', 'list'),
-        lxdSqlCommand(dialect, requireDqliteLeader(lab, dialect), 'local', raftNodesQuery),
+        lxdClientCommand(dialect, commandNode, 'cluster', 'list'),
+        lxdSqlCommand(dialect, requireDqliteLeader(request, dialect), 'local', raftNodesQuery),
       ],
     ]),
   ];
 }
 
 /** Plans `remove-raft-node` on the leader, and shows the Raft servers before and after. */
-function planLeftoverRemoval(dialect: LxdDialect, lab: ActionRequest): readonly Step[] {
-  const leader = requireDqliteLeader(lab, dialect);
-  const address = resolveLeftoverAddress(lab, leader);
+function planLeftoverRemoval(dialect: LxdDialect, request: ActionRequest): readonly Step[] {
+  const leader = requireDqliteLeader(request, dialect);
+  const address = resolveLeftoverAddress(request, leader);
   return [
     commandsStep('before', 'Show the Raft servers', [[lxdSqlCommand(dialect, leader, 'local', raftNodesQuery)]]),
     commandsStep(
@@ -167,14 +167,14 @@ function resolveLeftoverAddress({ settings, view }: ActionRequest, leader: strin
     });
   }
   const memberAddresses = new Set(view?.members.map((member) => stripScheme(member.address)));
-  const leftovers = listRaftAddresses(view, leader).filter((address) => !memberAddresses.has(address));
-  const [firstLeftover] = leftovers;
-  if (firstLeftover !== undefined && leftovers.length === 1) return firstLeftover;
-  throw leftovers.length === 0
+  const leftoverAddresses = listRaftAddresses(view, leader).filter((address) => !memberAddresses.has(address));
+  const [firstLeftover] = leftoverAddresses;
+  if (firstLeftover !== undefined && leftoverAddresses.length === 1) return firstLeftover;
+  throw leftoverAddresses.length === 0
     ? new LabError('input/invalid', 'There is no leftover: every Raft server is a member.', { field: actionField })
-    : new LabError('input/invalid', `There are ${leftovers.length} leftovers.`, {
+    : new LabError('input/invalid', `There are ${leftoverAddresses.length} leftovers.`, {
         field,
-        fix: `One of ${leftovers.join(', ')}`,
+        fix: `One of ${leftoverAddresses.join(', ')}`,
       });
 }
 

@@ -15,18 +15,22 @@ import type { RaftNode } from './raft-node.ts';
 import type { LxdSources } from './sources.ts';
 import { unverifiedTlsOptions } from '../../../lib/unverified-tls.ts';
 
-/**
- * The intervals and timeouts for polling a dqlite server.
- * - `leader`, `servers`: the intervals between two requests for the leader and for the list of servers.
- * - `first`: the timeout for the first response, which is long enough for a busy machine.
- * - `late`: after this time without a response, the server counts as unresponsive. `leader`, `late` and `grace` add up
- *   to less than 2 s, the time in which a hang is detected.
- * - `grace`: an extra wait after `late`, because if this process was busy, the response may have arrived without being
- *   read.
- * - `broken`: after this time without a response, the connection is closed.
- * - `retry`: the delay before reconnecting.
- */
-const timingMs = { leader: 250, servers: 1000, first: 4000, late: 1400, grace: 50, broken: 5000, retry: 1000 };
+const timingMs = {
+  leader: 250,
+  servers: 1000,
+  /** Long enough for a busy machine. */
+  first: 4000,
+  /**
+   * After this time, the server counts as unresponsive. With the poll interval and the grace, a hang is noticed within 2
+   * s.
+   */
+  late: 1400,
+  /** An extra wait before a response counts as late: if this process was busy, the response may be waiting unread. */
+  grace: 50,
+  /** After this time without a response, the connection is closed. */
+  broken: 5000,
+  retry: 1000,
+};
 
 /** What the dqlite server of a node reports. */
 export interface DqliteStatus {
@@ -49,9 +53,10 @@ export interface DqliteSourceOptions {
 }
 
 /**
- * Polls the dqlite server of a node for its leader and its Raft configuration, which works without quorum. `follow`
- * opens a connection, and each response about the leader schedules the next request. After any failure, the status
- * becomes null and the source reconnects.
+ * Polls the dqlite server of a node for its leader and its Raft configuration, which works without quorum. Each
+ * response about the leader schedules the next request. After any failure, the status becomes null and the source
+ * reconnects.
+ *
  * Members connect to each other with `POST /internal/database`, `Upgrade: dqlite` and their server certificate
  * (lxd/cluster/gateway.go of LXD 5.0). This class does the same from within the node, to the node's own address. There
  * is no simpler method: dqlite's unix socket only accepts connections from its own process (src/server.c of dqlite),
@@ -65,12 +70,12 @@ export class DqliteSource {
   #isLate = false;
   #serversRequestedAt: Millis = 0;
   /**
-   * The latest list of servers, held back until the response about the leader follows. Reporting the list alone would
-   * wrongly say that there is no leader.
+   * The latest list of servers, until the response about the leader follows. Both are reported together, since a status
+   * without that response would wrongly say that there is no leader.
    */
   #heldBackServers: readonly RaftNode[] | null = null;
   /** The number of the current connection attempt. The results of earlier ones are ignored. */
-  #attempt = 0;
+  #latestAttempt = 0;
   #stopTimer: () => void = () => {};
 
   constructor(private readonly options: DqliteSourceOptions) {}
@@ -100,22 +105,22 @@ export class DqliteSource {
     this.#hasReported = false;
     this.#isLate = false;
     this.#disconnect();
-    if (address !== null) void this.#open(address);
+    if (address !== null) void this.#connect(address);
   }
 
   /**
    * Connects over TLS with the node's server or cluster certificate, upgrades to dqlite's protocol, and starts to poll.
    */
-  async #open(address: string, credential: 'server' | 'cluster' = 'server'): Promise<void> {
+  async #connect(address: string, credential: 'server' | 'cluster' = 'server'): Promise<void> {
     const { sockets, sources } = this.options;
-    const attempt = ++this.#attempt;
-    const read = (path: string) => buffer(sockets.stream(`file:${path}`));
+    const attempt = ++this.#latestAttempt;
+    const readNodeFile = (path: string) => buffer(sockets.stream(`file:${path}`));
     this.#startResponseTimeout();
     try {
       const paths =
         credential === 'server' ? [sources.certificate, sources.key] : [sources.clusterCertificate, sources.clusterKey];
-      const [cert, key] = await Promise.all(paths.map(read));
-      if (attempt !== this.#attempt) return;
+      const [cert, key] = await Promise.all(paths.map(readNodeFile));
+      if (attempt !== this.#latestAttempt) return;
       // The server's certificate is not verified: it contains no address, and the node only connects to itself.
       const tcpStream = sockets.stream(`tcp:${address}`);
       const socket = connect({ socket: tcpStream, cert, key, ...unverifiedTlsOptions });
@@ -124,7 +129,7 @@ export class DqliteSource {
       socket.on('error', () => this.#handleClose(socket));
       socket.on('close', () => this.#handleClose(socket));
       const reader = new DqliteReader();
-      // The HTTP response so far. Null after the status 101, when the connection has switched to dqlite's protocol.
+      // The HTTP response so far. Null once the connection has switched to dqlite's protocol (status 101).
       let httpHeader: string | null = '';
       socket.on('data', (bytes: Buffer) => {
         if (this.#socket !== socket) return;
@@ -138,7 +143,7 @@ export class DqliteSource {
         // store, LXD 5.0 accepts the cluster certificate, and the cluster still works.
         if (httpHeader.startsWith('HTTP/1.1 403 ') && credential === 'server') {
           this.#disconnect();
-          void this.#open(address, 'cluster');
+          void this.#connect(address, 'cluster');
           return;
         }
         if (!httpHeader.startsWith('HTTP/1.1 101 ')) {
@@ -154,7 +159,7 @@ export class DqliteSource {
       );
     } catch {
       // The certificate does not exist yet, or the node is gone. Try again later.
-      if (attempt === this.#attempt) this.#reconnectLater();
+      if (attempt === this.#latestAttempt) this.#reconnectLater();
     }
   }
 
@@ -170,8 +175,8 @@ export class DqliteSource {
   }
 
   /**
-   * Starts the timeout for a response. If it expires before anything has been reported, the source reconnects. After
-   * that, the response only counts as late.
+   * Starts the timeout for a response. If the very first response times out, the source reconnects. Once a status has
+   * been reported, even null, a response that times out only counts as late.
    */
   #startResponseTimeout(): void {
     this.#stopTimer();
@@ -214,7 +219,7 @@ export class DqliteSource {
       if (response.kind === 'servers') this.#heldBackServers = response.servers;
       else {
         this.#isLate = false;
-        // Request the servers with the next poll, because they often change together with the leader.
+        // The servers often change together with the leader, so make their request due at the next poll.
         if (this.#status?.leader !== response.leader) this.#serversRequestedAt = 0;
         const isSameLeader = response.leader !== null && response.leader === this.#status?.leader;
         this.#report({
@@ -252,13 +257,13 @@ export class DqliteSource {
     this.#report(null);
     const address = this.#address;
     if (address === null) return;
-    this.#stopTimer = nodeTimers.after(timingMs.retry, () => void this.#open(address));
+    this.#stopTimer = nodeTimers.after(timingMs.retry, () => void this.#connect(address));
     if (wasResponding) this.options.onTrouble();
   }
 
   #disconnect(): void {
     this.#stopTimer();
-    this.#attempt++;
+    this.#latestAttempt++;
     this.#heldBackServers = null;
     const socket = this.#socket;
     this.#socket = null;

@@ -21,24 +21,24 @@ import {
 import { findCrashLoopError } from './log-errors.ts';
 
 /**
- * An impairment of a member, with its known effect. Without `effect`, the impairment is only a symptom: the member may
- * still vote.
+ * An impairment of a member. If its `effect` is missing, the impairment is only a symptom, and the member may still
+ * vote.
  */
 export interface MemberFault extends Impairment {
   /**
-   * What the fault does to the server.
-   * - `now`: it takes no part in commits.
+   * What the fault does to the server:
+   * - `now`: it has stopped taking part in commits.
    * - `later`: it takes part until it needs a new connection or file.
    * - `clients`: it votes, but serves no requests.
    * - `none`: it votes and serves requests.
-   * `clients` and `none` only apply while some member serves requests.
+   *
+   * `clients` and `none` are only used while at least one member of the cluster serves requests.
    */
   readonly effect?: 'now' | 'later' | 'clients' | 'none';
 }
 
 export interface MemberFaultFacts extends LxdCauseFacts {
   readonly product: string;
-  /** The path of dqlite's data directory. */
   readonly folder: string;
   /** Returns whether the named condition has persisted for the given number of milliseconds. */
   readonly hasPersisted: HasPersisted;
@@ -61,9 +61,7 @@ export function diagnoseMember(facts: MemberFaultFacts, member: MemberEvidence):
   );
 }
 
-/**
- * Detects a disk on which dqlite cannot create files. dqlite keeps writing until its open files are full (`isStopped`).
- */
+/** Detects a disk on which dqlite cannot create files. dqlite keeps writing until its open files are full. */
 function detectDiskFault({ evidence, folder }: MemberFaultFacts, { node, disk }: MemberEvidence): MemberFault | null {
   if (disk === null) return null;
   const quote = findLoggedError(
@@ -80,7 +78,7 @@ function detectDiskFault({ evidence, folder }: MemberFaultFacts, { node, disk }:
   };
 }
 
-/** Detects a node none of whose network interfaces has the address under which the cluster knows the member. */
+/** Detects a member whose cluster address is on none of its node's network interfaces. */
 function detectMissingAddress(
   { lab }: MemberFaultFacts,
   { node, address, addressError, isOwnAddress }: MemberEvidence,
@@ -95,13 +93,14 @@ function detectMissingAddress(
   };
 }
 
-/** Detects a member whose setting `cluster.https_address` (`otherSetting`) differs from its address in the cluster. */
+/** Detects a member whose setting `cluster.https_address` differs from the address under which the cluster knows it. */
 function detectChangedAddress(
   { lab, evidence }: MemberFaultFacts,
   { node, address, otherSetting }: MemberEvidence,
 ): MemberFault | null {
   if (otherSetting === null) return null;
-  const quote = findLoggedError(evidence, () => true, node);
+  const matchesAnyError = () => true;
+  const quote = findLoggedError(evidence, matchesAnyError, node);
   return {
     cause: 'unreachable',
     effect: 'now',
@@ -123,11 +122,14 @@ function detectCertificateFault(facts: MemberFaultFacts, { node, certificate }: 
   };
   const refusedPattern = /Invalid client certificate|403 Forbidden/;
   if (certificate !== null && listNodesWithInvalidCertificate(evidence).includes(node)) {
-    const [from, to] = [certificate.validFrom, certificate.validTo].map((at) =>
+    const [firstValidDay, lastValidDay] = [certificate.validFrom, certificate.validTo].map((at) =>
       new Date(at).toISOString().slice(0, 10),
     );
     return {
-      ...buildFault(`The certificate of ${node} is only valid from ${from} to ${to}`, refusedPattern),
+      ...buildFault(
+        `The certificate of ${node} is only valid from ${firstValidDay} to ${lastValidDay}`,
+        refusedPattern,
+      ),
       ...renewalAdvice(lab, node),
     };
   }
@@ -139,8 +141,8 @@ function detectCertificateFault(facts: MemberFaultFacts, { node, certificate }: 
       ...buildFault(`${node} has another cluster certificate than the other members`, /x509: |bad certificate/),
       ...clusterCertificateAdvice(lab, node),
     };
-  const untrustedNodes = listUntrustedNodes(evidence).filter((one) =>
-    hasPersisted(`${one} is not trusted`, certificatePropagationMs),
+  const untrustedNodes = listUntrustedNodes(evidence).filter((untrustedNode) =>
+    hasPersisted(`${untrustedNode} is not trusted`, certificatePropagationMs),
   );
   if (!untrustedNodes.includes(node)) return null;
   const message = `The cluster does not trust the ${plural(untrustedNodes.length, 'certificate', 'certificates')} of ${formatList(untrustedNodes)}`;
@@ -151,12 +153,12 @@ function detectCertificateFault(facts: MemberFaultFacts, { node, certificate }: 
  * Detects a daemon that keeps failing to start. An outdated version counts as `blocked`, any other error as `damaged`.
  */
 function detectCrashLoop(facts: MemberFaultFacts, { node, errors, serves }: MemberEvidence): MemberFault | null {
-  const line = serves ? null : findCrashLoopError(errors, facts.evidence.now);
-  if (line === null) return null;
+  const crashError = serves ? null : findCrashLoopError(errors, facts.evidence.now);
+  if (crashError === null) return null;
   return {
-    cause: line.text.includes('version is behind') ? 'blocked' : 'damaged',
+    cause: crashError.text.includes('version is behind') ? 'blocked' : 'damaged',
     effect: 'now',
     message: `${facts.product} does not start on ${node}`,
-    ...explainError(quoteLogLine(line), listLxdKnownCauses(facts, node)),
+    ...explainError(quoteLogLine(crashError), listLxdKnownCauses(facts, node)),
   };
 }

@@ -6,16 +6,16 @@ import type { TextStream } from '../../../../shared/ovsdb/session.ts';
  * it.
  */
 export interface TimedStream extends TextStream {
-  /** @param listener called for each chunk, with its arrival time in `at`, which is null or missing if unknown */
-  onText(listener: (text: string, at?: Millis | null) => void): void;
+  /** @param listener called for each chunk. `arrivedAt` is null or missing if the arrival time is unknown */
+  onText(listener: (text: string, arrivedAt?: Millis | null) => void): void;
 }
 
 /**
- * Wraps a stream so that `onTime` is called with the arrival time before each chunk of text is delivered. Chunks that
- * arrive together are delivered in separate turns of the event loop, so that code which awaits one of them still sees
- * that chunk's time.
+ * Wraps a stream so that `onTime` is called with the arrival time just before each chunk of text is delivered. Chunks
+ * with a known time are delivered one per turn of the event loop. Code that awaits a chunk thus resumes before `onTime`
+ * is called for the next one. A chunk without a time is delivered at once.
  */
-export function withArrivalTimes(stream: TimedStream, onTime: (at: Millis | null) => void): TextStream {
+export function withArrivalTimes(stream: TimedStream, onTime: (arrivedAt: Millis | null) => void): TextStream {
   const pendingDeliveries: (() => void)[] = [];
   let isDraining = false;
   // Delivers one queued chunk, and schedules itself until the queue is empty.
@@ -29,12 +29,12 @@ export function withArrivalTimes(stream: TimedStream, onTime: (at: Millis | null
     write: (text) => stream.write(text),
     close: () => stream.close(),
     onText: (listener) =>
-      stream.onText((text, at) => {
+      stream.onText((text, arrivedAt) => {
         const deliver = () => {
-          onTime(at ?? null);
+          onTime(arrivedAt ?? null);
           listener(text);
         };
-        if (at === null || at === undefined) return deliver();
+        if (arrivedAt === null || arrivedAt === undefined) return deliver();
         pendingDeliveries.push(deliver);
         if (!isDraining) deliverNext();
       }),

@@ -13,15 +13,13 @@ export interface BalancedServer {
 
 /**
  * Generates the `haproxy.cfg` (HAProxy 2.6) of a load balancer in front of OVN's databases, with a newline at the end.
- * It sets `downinter` because the check of a backup takes 2 s to fail: with the default of one second before the next
- * check, a newly promoted server would be found later.
  */
 export function buildHaproxyConfig(
   servers: readonly BalancedServer[],
   { nbPort, sbPort }: { readonly nbPort: number; readonly sbPort: number },
   check: ServerCheck,
 ): string {
-  const backend = (name: string, port: number, database: string, table: string) => [
+  const buildBackendSection = (name: string, port: number, database: string, table: string) => [
     `backend ${name}`,
     ...(check === 'connect' ? [] : buildTransactCheck(database, table)),
     ...servers.map((server) => `    server ${server.name} ${server.address}:${port} check`),
@@ -47,6 +45,8 @@ export function buildHaproxyConfig(
     '    timeout check 2s',
     '    option clitcpka',
     '    option srvtcpka',
+    // A backup counts as down, and each check of it takes 2 s. The short `downinter` between these checks lets HAProxy
+    // notice sooner that a backup was promoted.
     '    default-server inter 1s fastinter 300ms downinter 300ms fall 2 rise 1 on-marked-down shutdown-sessions',
     '',
     'frontend ovn_nb',
@@ -56,8 +56,8 @@ export function buildHaproxyConfig(
     `    bind :${sbPort}`,
     '    default_backend sb',
     '',
-    ...backend('nb', nbPort, 'OVN_Northbound', 'Logical_Switch'),
-    ...backend('sb', sbPort, 'OVN_Southbound', 'Chassis'),
+    ...buildBackendSection('nb', nbPort, 'OVN_Northbound', 'Logical_Switch'),
+    ...buildBackendSection('sb', sbPort, 'OVN_Southbound', 'Chassis'),
     'frontend stats',
     '    mode http',
     `    bind :${statsPort}`,
@@ -72,8 +72,8 @@ export function buildHaproxyConfig(
 export const statsPort = 8404;
 
 /**
- * Returns the lines of the `transact` check. Connecting is not enough, because backups that were started before any
- * server was promoted listen too.
+ * Returns the lines of the `transact` check. The `connect` check cannot tell a backup from the active server if the
+ * backup accepts connections, as one does that started before any server was promoted.
  */
 function buildTransactCheck(database: string, table: string): readonly string[] {
   const matchesNothing = [['name', '==', '__lb_probe__']];

@@ -7,8 +7,8 @@ import type { SimulatedUser } from '../../scripted/simulated-user.ts';
 import { describeClientFailure } from '../../scripted/client-works.ts';
 
 /**
- * The grace period: the time that a repair gets to take effect. A remedy that appears after a repair may only reflect a
- * passing state, so it is not followed until the period is over.
+ * The time that a repair gets to take effect. A remedy that appears meanwhile may only reflect a passing state, so it
+ * is not followed until this time is over.
  */
 const repairGraceMs = 30_000;
 
@@ -16,10 +16,9 @@ const repairGraceMs = 30_000;
 const maxRepairs = 10;
 
 /**
- * Tests law 5, that the lab's advice repairs it. It follows the offered remedies one after another, each at most once,
- * until the lab works as it did after its deploy or no remedy is left. It then checks that clients work, and returns
- * the result as a check.
- * @param wasRepairedByHand the simulated user has just carried out advice that was only given as text
+ * Tests law 5: the lab's advice repairs the lab. Follows the offered remedies one after another, each at most once,
+ * until the lab works as it did after its deploy or no remedy is left. Then checks that clients work.
+ * @param wasRepairedByHand whether the simulated user has just carried out advice that was only given as text
  * @throws LabError of a repair that fails
  */
 export async function followAdvice(
@@ -32,14 +31,15 @@ export async function followAdvice(
   const formatRemedy = (remedy: Remedy) => formatRemedyCommand(lab.name, remedy);
   const followedCommands: string[] = [];
   const findNextRemedy = () => user.offeredRemedies.find((remedy) => !followedCommands.includes(formatRemedy(remedy)));
-  // Whether a remedy may be followed at once, without waiting for the grace period of the previous repair.
-  let isDueAtOnce: (remedy: Remedy) => boolean = () => !wasRepairedByHand;
+  // Replaced after each repair. The first remedy only has to wait if a repair by hand came before it.
+  let skipsGracePeriod: (remedy: Remedy) => boolean = () => !wasRepairedByHand;
   let lastRepairAt = Date.now();
   const isRecovered = () => lab.isSteady && labFixture.describeDegradation(lab) === null;
   const isNextRemedyDue = () => {
     const remedy = lab.isSteady ? findNextRemedy() : undefined;
     return (
-      remedy !== undefined && (isDueAtOnce(remedy) || Date.now() - lastRepairAt > repairGraceMs * lab.timeoutFactor)
+      remedy !== undefined &&
+      (skipsGracePeriod(remedy) || Date.now() - lastRepairAt > repairGraceMs * lab.timeoutFactor)
     );
   };
   while (followedCommands.length < maxRepairs) {
@@ -48,25 +48,28 @@ export async function followAdvice(
     if (remedy === undefined) break;
     followedCommands.push(formatRemedy(remedy));
     onJudgedMoment({ is: 'before repair', view: lab.view, command: formatRemedy(remedy) });
-    // Two kinds of remedy are due without the grace period: those already offered, such as the repair of the same fault
-    // on another node, and adding a member to replace a removed one.
-    const offeredBefore = user.offeredRemedies.map(formatRemedy);
+    // After this repair, two kinds of remedy skip the grace period:
+    // - Those that are already offered now, such as the repair of the same fault on another node.
+    // - Adding a member, to replace a removed one.
+    const commandsOfferedBefore = user.offeredRemedies.map(formatRemedy);
     note(`law 5: ${formatRemedy(remedy)}`);
     await user.applyRemedy(remedy);
     lastRepairAt = Date.now();
-    isDueAtOnce = (one) => one.do === 'add-member' || offeredBefore.includes(formatRemedy(one));
+    skipsGracePeriod = (nextRemedy) =>
+      nextRemedy.do === 'add-member' || commandsOfferedBefore.includes(formatRemedy(nextRemedy));
   }
-  // For the check's title. `mend` stands for the repair by hand, and `LAB` for the lab's generated name.
+  // The check's title lists the repairs. There, `mend` stands for the repair by hand, and `LAB` for the lab's generated
+  // name.
   const repairsMade = [
     ...(wasRepairedByHand ? ['mend'] : []),
-    ...followedCommands.map((line) => line.replaceAll(` ${lab.name}`, ' LAB')),
+    ...followedCommands.map((command) => command.replaceAll(` ${lab.name}`, ' LAB')),
   ];
   const { view } = lab;
   const failure = labFixture.describeDegradation(lab) ?? (await describeClientFailure(client));
   if (failure === null) onJudgedMoment({ is: 'repaired', view });
-  const what = `law 5: ${repairsMade.join('; ') || 'follow the advice'}`;
-  const happened = failure !== null && repairsMade.length === 0 ? 'no repair is offered' : failure;
-  return buildCheck(what, 'the lab is healthy, and works', happened, [
+  const title = `law 5: ${repairsMade.join('; ') || 'follow the advice'}`;
+  const reportedFailure = failure !== null && repairsMade.length === 0 ? 'no repair is offered' : failure;
+  return buildCheck(title, 'the lab is healthy, and works', reportedFailure, [
     ...formatShownState(client),
     ...client.lastFailure,
   ]);

@@ -12,39 +12,39 @@ import { pacemakerQuorumTroubles, pacemakerPromotionTroubles } from './margins.t
 import { databaseClone, configureCluster, databaseResource, waitUntilIdleScript } from './scripts.ts';
 
 /**
- * Declares a trouble that an administrator's command on the promoted node causes. Nodes are named by role, also as
- * variables in scripts: `leader` is the promoted node, and `follower` and `other` are the two backups.
- * @param diagnosis the warning that Quorate must give
- * @param expect the expected headline: a number of nodes that the lab can lose, `followers` if it can only lose
- *   backups, or `no-writes`. Null leaves it open
+ * Declares a trouble that an administrator causes with a command on the promoted node. Nodes are named by role:
+ * `leader` is the promoted node, and `follower` and `other` are the two backups. Scripts get these roles as variables.
+ * @param expectedWarning the warning that Quorate must give. Its `about` is the role of the node that the warning must
+ *   name
+ * @param expectedHeadline the number of nodes that the lab can lose, `followers` if it can only lose backups, or
+ *   `no-writes`. Null accepts any headline
  */
 const commandTrouble = (
   name: string,
   title: string,
-  run: string,
-  diagnosis: ExpectedWarning,
-  expect: ExpectedVerdict | null = null,
+  script: string,
+  expectedWarning: ExpectedWarning,
+  expectedHeadline: ExpectedVerdict | null = null,
 ): Trouble => ({
   name,
   title,
-  stage: [configureCluster(run)],
-  says: diagnosis,
-  expect,
+  stage: [configureCluster(script)],
+  says: expectedWarning,
+  expect: expectedHeadline,
   // Following the warning's advice reverts the setting, so the next test case can reuse the lab.
   leavesNoTrace: true,
 });
 
 /**
- * Also offers a trouble as a challenge. These troubles suit that, because Pacemaker keeps its configuration over a
- * restart.
- * @param report the symptom that the user is told
+ * Also offers a trouble as a challenge. Its level is `medium`, since Pacemaker's configuration, and thus the fault,
+ * survives a restart.
  */
-const asChallenge = (trouble: Trouble, report: string, hint: string): Trouble => ({
+const asChallenge = (trouble: Trouble, symptom: string, hint: string): Trouble => ({
   ...trouble,
-  challenge: { level: 'medium', report, look: hint },
+  challenge: { level: 'medium', report: symptom, look: hint },
 });
 
-const noFailoverReport = 'Writes work, but they would stop for good if the promoted node failed.';
+const noFailoverSymptom = 'Writes work, but they would stop for good if the promoted node failed.';
 
 const blockedBackupWarning = (text: string): ExpectedWarning => ({
   about: 'follower',
@@ -62,7 +62,7 @@ const failoverTroubles: readonly Trouble[] = [
       { code: 'failover/blocked' },
       'followers',
     ),
-    noFailoverReport,
+    noFailoverSymptom,
     'Let Pacemaker check its configuration: `crm_verify -LV`',
   ),
   commandTrouble(
@@ -80,7 +80,7 @@ const failoverTroubles: readonly Trouble[] = [
       { ...blockedBackupWarning('pcs constraint delete'), about: 'followers' },
       'followers',
     ),
-    noFailoverReport,
+    noFailoverSymptom,
     'See where the address may run: `pcs constraint --full`',
   ),
   commandTrouble(
@@ -128,7 +128,9 @@ const failoverTroubles: readonly Trouble[] = [
   ),
 ];
 
-const outages: readonly Trouble[] = [
+const failoverTimeoutSeconds = 60;
+
+const outageTroubles: readonly Trouble[] = [
   asChallenge(
     commandTrouble(
       'address-disabled',
@@ -160,7 +162,8 @@ const outages: readonly Trouble[] = [
   {
     name: 'address-removed',
     title: 'The address was removed from its interface',
-    // Wait until Pacemaker is idle, because the first monitor operation after the start would repair the address.
+    // Wait until Pacemaker is idle. Otherwise its first monitor operation after the lab's start would repair the
+    // address.
     stage: [
       {
         on: 'leader',
@@ -218,12 +221,12 @@ const backupTroubles: readonly Trouble[] = [
 ];
 
 /** Declares a trouble that a command on the load balancer (the role `entry`) causes, and that stops all writes. */
-const balancerTrouble = (name: string, title: string, run: string, diagnosis: ExpectedWarning): Trouble => ({
+const balancerTrouble = (name: string, title: string, script: string, expectedWarning: ExpectedWarning): Trouble => ({
   name,
   title,
   settings: { address: 'haproxy' },
-  stage: [{ on: 'entry', run }],
-  says: diagnosis,
+  stage: [{ on: 'entry', run: script }],
+  says: expectedWarning,
   expect: 'no-writes',
   leavesNoTrace: true,
 });
@@ -241,19 +244,16 @@ const balancerTroubles: readonly Trouble[] = [
   ),
 ];
 
-/**
- * The troubles (staged faults, each with the diagnosis that Quorate must give) of the Pacemaker recipe, for
- * `quorate recipe test`.
- */
+/** The troubles of the Pacemaker recipe, for `quorate recipe test`. */
 export const pacemakerTroubles: RecipeTroubles = {
-  // A failover may take 60 seconds.
-  client: chassisClient(debianOvnFolders.runDir, 60),
-  // The address is monitored so rarely that Pacemaker does not repair a fault before it has been inspected.
+  client: chassisClient(debianOvnFolders.runDir, failoverTimeoutSeconds),
+  // `token` is Corosync's token timeout in ms. The address is monitored only every 600 seconds, so that Pacemaker does
+  // not repair a fault before the test has inspected it.
   settings: { token: 3000, monitorAddress: 600 },
   troubles: [
     ...nodeTroubles({ leader: 'promoted server' }),
     ...failoverTroubles,
-    ...outages,
+    ...outageTroubles,
     ...backupTroubles,
     ...balancerTroubles,
     ...pacemakerQuorumTroubles,
