@@ -6,8 +6,8 @@ import type { EngineTraits } from './traits.ts';
 type EngineWithTraits = { readonly traits: Pick<EngineTraits, 'unsupportedFeatures'> };
 
 /**
- * Finds the reason why an engine does not support one of the required abilities, as of its last health check. Returns
- * undefined if it supports them all.
+ * Returns the first feature that the engine lacks and that affects one of the required abilities. Returns undefined if
+ * there is none, as of the engine's last health check.
  */
 export const findUnsupportedFeature = (
   { traits }: EngineWithTraits,
@@ -25,12 +25,12 @@ export function assertEngineSupports(engine: EngineWithTraits, required: readonl
 }
 
 /** Creates the error for a call that needs an unsupported feature. */
-export const createUnsupportedError = ({ message, why, fix }: UnsupportedFeature): LabError =>
-  new LabError('engine/refused', `${message} ${why}`, fix === '' ? {} : { fix: `\`${fix}\`` });
+export const createUnsupportedError = ({ message, why, fix: fixCommand }: UnsupportedFeature): LabError =>
+  new LabError('engine/refused', `${message} ${why}`, fixCommand === '' ? {} : { fix: `\`${fixCommand}\`` });
 
 /**
- * Converts unsupported features into the notes of an engine's health. All notes come from here, so that users never
- * read of a limitation that the engine's traits do not declare.
+ * Converts unsupported features into the notes of an engine's health. This is the only source of notes, so the notes
+ * always agree with the engine's traits.
  */
 export const buildHealthNotes = (features: readonly UnsupportedFeature[]): Pick<EngineHealth, 'notes'> =>
   features.length === 0 ? {} : { notes: features.map(({ message, why, fix }) => ({ message, why, fix })) };

@@ -40,8 +40,8 @@ export function takeToken(
 }
 
 /**
- * The delay before each retry of a WebSocket. Browsers cancel a socket that is being opened when a network of this
- * machine appears or disappears, and to the page this looks like a refusal.
+ * The delay before each retry of a WebSocket. Retries are needed because a browser cancels a connection attempt
+ * whenever a network interface of this machine appears or disappears. To the page, that looks like a refusal.
  */
 const retryDelaysMs = [50, 100, 200, 400];
 
@@ -55,7 +55,7 @@ export function dialSocket(origin: string, token: string): BackendDialer {
     new Promise<Transport | null>((resolve) => {
       const socket = new WebSocket(origin.replace(/^http/, 'ws') + '/rpc', ['quorate', `token.${token}`]);
       socket.binaryType = 'arraybuffer';
-      socket.onopen = () => resolve(socketTransport(socket));
+      socket.onopen = () => resolve(createSocketTransport(socket));
       socket.onclose = () => resolve(null);
     });
   return async () => {
@@ -71,15 +71,16 @@ export function dialSocket(origin: string, token: string): BackendDialer {
     await fetch(origin, { cache: 'no-store' }).catch(() => {
       throw new LabError('door/closed', 'The Quorate backend is not responding.');
     });
-    throw new LabError('auth/refused', words.connection[token === '' ? 'noToken' : 'oldToken']);
+    const hasToken = token !== '';
+    throw new LabError('auth/refused', words.connection[hasToken ? 'oldToken' : 'noToken']);
   };
 }
 
-function socketTransport(socket: WebSocket): Transport {
+function createSocketTransport(socket: WebSocket): Transport {
   return {
     send: (frame) => {
       if (socket.readyState !== WebSocket.OPEN) return;
-      // Copies the bytes of this frame, because its buffer can be larger.
+      // A binary frame can be a view of a larger buffer. `slice` copies only the frame's bytes.
       socket.send(typeof frame === 'string' ? frame : frame.slice());
     },
     onFrame: (listener) => {
@@ -94,7 +95,7 @@ function socketTransport(socket: WebSocket): Transport {
   };
 }
 
-/** Connects with a message port from the preload script of the desktop window. */
+/** Returns a dialer that connects with a message port from the preload script of the desktop window. */
 export function dialBridge(bridge: DesktopBridge): BackendDialer {
   return () =>
     new Promise((resolve) => {
@@ -102,14 +103,14 @@ export function dialBridge(bridge: DesktopBridge): BackendDialer {
         const [port] = event.ports;
         if (event.source !== window || event.data !== 'quorate:port' || port === undefined) return;
         window.removeEventListener('message', onMessage);
-        resolve(portTransport(port));
+        resolve(createPortTransport(port));
       };
       window.addEventListener('message', onMessage);
       bridge.connect();
     });
 }
 
-function portTransport(port: MessagePort): Transport {
+function createPortTransport(port: MessagePort): Transport {
   return {
     send: (frame) => port.postMessage(frame),
     onFrame: (listener) => {

@@ -15,18 +15,18 @@
     end: WalkthroughEnd;
   }
   let { view, end }: Props = $props();
-  const walkthrough = getWalkthrough();
+  const currentWalkthrough = getWalkthrough();
   const text = words.walkthrough;
 
   const unfinishedSteps = $derived(
     view.steps.flatMap((step, index) => (step.state === 'done' ? [] : [{ step, index }])),
   );
-  const nextCard = $derived(walkthrough.findCard(end.next));
+  const nextWalkthrough = $derived(currentWalkthrough.findCard(end.next));
   let isStarting = $state(false);
 
-  async function start(card: WalkthroughCard): Promise<void> {
+  async function startNext(listing: WalkthroughCard): Promise<void> {
     isStarting = true;
-    await walkthrough.startNext(card);
+    await currentWalkthrough.startNext(listing);
     isStarting = false;
   }
 </script>
@@ -42,30 +42,32 @@
 <section>
   <p>{text.stepsDone(view.steps.length - unfinishedSteps.length, view.steps.length)}</p>
   {#each unfinishedSteps as { step, index } (step.id)}
-    <button class="step" onclick={() => walkthrough.showStep(index)}>{text.goTo(index + 1, step.title)}</button>
+    <button class="step" onclick={() => currentWalkthrough.showStep(index)}>{text.goTo(index + 1, step.title)}</button>
   {/each}
 </section>
-{#if nextCard !== undefined}
+{#if nextWalkthrough !== undefined}
   <section class="next" aria-label={text.nextOne}>
     <header>
-      <h3 class="grow">{text.nextTitle(nextCard.title)}</h3>
+      <h3 class="grow">{text.nextTitle(nextWalkthrough.title)}</h3>
       <Button
         kind="primary"
         busy={isStarting}
-        aria-label={text.startName(nextCard.title)}
-        onclick={() => void start(nextCard)}
+        aria-label={text.startName(nextWalkthrough.title)}
+        onclick={() => void startNext(nextWalkthrough)}
       >
         {text.start}
       </Button>
     </header>
-    <p>{nextCard.summary}</p>
-    <p class="dim t12">{text.minutes(nextCard.minutes)} · {text.needs(nextCard.needs.nodes, nextCard.recipeTitle)}</p>
+    <p>{nextWalkthrough.summary}</p>
+    <p class="dim t12">
+      {text.minutes(nextWalkthrough.minutes)} · {text.needs(nextWalkthrough.needs.nodes, nextWalkthrough.recipeTitle)}
+    </p>
   </section>
 {/if}
 <section aria-label={text.thisLab}>
   <h3>{text.thisLab}</h3>
   <p>{text.finishedNote(view.lab)}</p>
-  <Button kind="danger" onclick={() => void walkthrough.destroy()}>{text.destroy}</Button>
+  <Button kind="danger" onclick={() => void currentWalkthrough.destroy()}>{text.destroy}</Button>
 </section>
 
 <style>

@@ -34,18 +34,31 @@ svg .stale { fill: var(--stale); } svg .gap { fill: var(--bad); }`;
 
 /**
  * Renders an experiment's report as a self-contained HTML page without scripts: the result, the findings, a plot, and
- * tables of the clients and faults. The plot has one lane (horizontal band) for each client. `view.left` lists what the
- * experiment could not clean up.
+ * tables of the clients and faults. The plot has one lane for each client.
  */
 export function renderExperimentReport(view: ExperimentView): string {
-  const { lab, recipe, settings, seed, at, title, description, database, duration } = view;
-  const about = [
+  const {
+    lab,
+    recipe,
+    settings,
+    seed,
+    at: startedAt,
+    title,
+    description,
+    database,
+    duration,
+    left: cleanupProblems,
+  } = view;
+  const subtitleParts = [
     `${lab} (${[recipe, ...settings].join(', ')})`,
     database,
     ...(seed === undefined ? [] : [`seed ${seed}`]),
-    ...(at === null
+    ...(startedAt === null
       ? []
-      : [`${new Date(at).toISOString().slice(0, 16).replace('T', ' ')} UTC`, formatExperimentDuration(duration)]),
+      : [
+          `${new Date(startedAt).toISOString().slice(0, 16).replace('T', ' ')} UTC`,
+          formatExperimentDuration(duration),
+        ]),
   ];
   return `<!doctype html>
 <html lang="en">
@@ -59,10 +72,10 @@ export function renderExperimentReport(view: ExperimentView): string {
 </head>
 <body>
 <h1>${escapeHtml(title)}</h1>
-<p class="about">${escapeHtml(about.join(' · '))}</p>
+<p class="about">${escapeHtml(subtitleParts.join(' · '))}</p>
 <p class="about">${escapeHtml(description)}</p>
 <p class="verdict ${view.verdict ?? 'unknown'}">${escapeHtml(describeExperimentVerdict(view) ?? 'The writes were not checked')}</p>
-<ul>${[...listExperimentFindings(view), ...view.left].map((finding) => `<li>${escapeHtml(finding)}</li>`).join('')}</ul>
+<ul>${[...listExperimentFindings(view), ...cleanupProblems].map((finding) => `<li>${escapeHtml(finding)}</li>`).join('')}</ul>
 <h2>Latency of each write</h2>
 ${renderPlot(layOutPlot(view, plotWidthPx))}
 ${renderLegend()}
@@ -75,18 +88,21 @@ ${renderTable(faultTable(view))}
 `;
 }
 
-const escapeHtml = (raw: string) => raw.replace(/[&<>"']/g, (sign) => `&#${sign.charCodeAt(0)};`);
+const escapeHtml = (raw: string) => raw.replace(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`);
 
 function renderTable([headings = [], ...rows]: readonly (readonly string[])[]): string {
-  const row = (cells: readonly string[], tag: string) =>
+  const renderRow = (cells: readonly string[], tag: string) =>
     `<tr>${cells.map((cell) => `<${tag}>${escapeHtml(cell)}</${tag}>`).join('')}</tr>`;
-  return `<table>\n${[row(headings, 'th'), ...rows.map((cells) => row(cells, 'td'))].join('\n')}\n</table>`;
+  return `<table>\n${[renderRow(headings, 'th'), ...rows.map((cells) => renderRow(cells, 'td'))].join('\n')}\n</table>`;
 }
 
-/** Draws the plot as SVG. A fault is shaded twice, so the period in which it was certainly in effect is darker. */
+/**
+ * Draws the plot as SVG. Each fault gets two translucent boxes: one for its full span, and one for the span in which it
+ * was certainly in effect. Their overlap is darker.
+ */
 function renderPlot(plot: ExperimentPlot): string {
   const { width, height, bottom, faults } = plot;
-  const parts = [
+  const elements = [
     ...faults.flatMap(({ kind, y, certain, ...fullSpan }) =>
       [fullSpan, certain].map(({ x, width }) =>
         renderBox(kind === 'action' ? 'action' : 'fault', x, y, width, bottom - y),
@@ -97,13 +113,13 @@ function renderPlot(plot: ExperimentPlot): string {
     ...plot.gaps.map(({ x, width }) => renderBox('gap', x, bottom, width, 4)),
     ...plot.ticks.map(({ x, y, label }) => `<text x="${x}" y="${y}" text-anchor="middle">${label}</text>`),
   ];
-  const name = 'The latency of each write over time, for each client';
-  return `<svg viewBox="0 0 ${width} ${height}" role="img" aria-label="${name}">\n${parts.join('\n')}\n</svg>`;
+  const ariaLabel = 'The latency of each write over time, for each client';
+  return `<svg viewBox="0 0 ${width} ${height}" role="img" aria-label="${ariaLabel}">\n${elements.join('\n')}\n</svg>`;
 }
 
 function renderLane(
   { left, right }: ExperimentPlot,
-  { node, titleY, ticks, dots, stale }: PlotLane,
+  { node, titleY, ticks, dots, stale: staleReads }: PlotLane,
 ): readonly string[] {
   return [
     `<text class="lane" x="${left}" y="${titleY}">${escapeHtml(node)}</text>`,
@@ -112,7 +128,7 @@ function renderLane(
       `<text x="${left - 6}" y="${y + 4}" text-anchor="end">${label}</text>`,
     ]),
     dots.map(({ result, x, y }) => renderDot(result, x, y)).join(''),
-    stale.map(({ x, y, height }) => renderBox('stale', x - 1, y, 2, height)).join(''),
+    staleReads.map(({ x, y, height }) => renderBox('stale', x - 1, y, 2, height)).join(''),
   ];
 }
 
@@ -134,9 +150,9 @@ function renderLegend(): string {
     ['stale read', (x) => renderBox('stale', x - 1, 6, 2, 7)],
     ['no lasting write', (x) => renderBox('gap', x - 6, 8, 12, 4)],
   ];
-  const parts = entries.map(([label, mark], index) => {
+  const elements = entries.map(([label, renderSymbol], index) => {
     const x = 58 + index * 152;
-    return `${mark(x)}<text x="${x + 10}" y="14">${label}</text>`;
+    return `${renderSymbol(x)}<text x="${x + 10}" y="14">${label}</text>`;
   });
-  return `<svg viewBox="0 0 ${plotWidthPx} 20" role="img" aria-label="Legend">${parts.join('')}</svg>`;
+  return `<svg viewBox="0 0 ${plotWidthPx} 20" role="img" aria-label="Legend">${elements.join('')}</svg>`;
 }

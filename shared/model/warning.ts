@@ -7,15 +7,18 @@ export interface Warning extends Advice {
   readonly code: WarningCode;
   /** What was observed. */
   readonly message: string;
-  /** The node that it is about. */
+  /** The node that the warning is about. */
   readonly node?: string;
-  /** Id of the database that it is about. */
+  /** The id of the database that the warning is about. */
   readonly database?: string;
-  /** Set if it is about a part of the setup that is missing, so it is left out while the cluster is being formed. */
+  /**
+   * Marks a warning about a step of the setup that has not been done yet. Such a warning is hidden while the cluster is
+   * being formed.
+   */
   readonly unfinished?: true;
   /**
-   * Set if a link fault could be the cause. It lists the nodes at the other end of the link from `node`; an empty list
-   * stands for any leader. The warning is left out while that link is cut.
+   * Marks a warning that a link fault could cause. Such a warning is hidden while the link from `node` to one of these
+   * nodes is cut. An empty list stands for the link from `node` to the leader of any database.
    */
   readonly peers?: readonly string[];
 }

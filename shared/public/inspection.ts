@@ -11,7 +11,7 @@ export interface Lab {
   readonly request: LabRequest;
   /** E.g. `OVN on Raft`. */
   readonly recipeTitle: string;
-  /** When its oldest node was created. Null if it has none. */
+  /** When the lab's oldest node was created. Null if the lab has no nodes. */
   readonly createdAt: Millis | null;
   readonly state: LabState;
   /** The run of this backend that is changing the lab, or null. */
@@ -28,32 +28,34 @@ export interface Lab {
   readonly databases: readonly Database[];
   /** OVN's logical network. Its lists are empty for other products. */
   readonly logical: Logical;
-  /** The product's objects, e.g. instances or resources. Null if it has none. */
+  /** The product's objects, e.g. instances or resources. Null if the product has no such objects. */
   readonly entities: Entities | null;
   /**
-   * Settings of the whole cluster as they are now, in the product's words, e.g. `cluster.max_voters`. Missing if it has
-   * none, or they are unknown.
+   * The current settings of the whole cluster, under the product's names, e.g. `cluster.max_voters`. Missing if there
+   * are none, or they are unknown.
    */
   readonly config?: Readonly<Record<string, string>>;
   /** How to connect from your computer. Missing if the recipe does not say, or no member runs. */
   readonly connections?: readonly LabConnection[];
   readonly warnings: readonly Warning[];
   /**
-   * Set if some checks had not finished when `inspect` timed out, so a warning may be missing. The headline is not
-   * green then.
+   * Set if some checks had not finished when `inspect` timed out, so a warning may be missing. In that case the
+   * headline is not green.
    */
   readonly unsettled?: true;
-  /** Set if a challenge hides all that the product reports. Only what the engine knows is left. */
+  /** Set if a challenge hides everything that the product reports. The lab then only has what the engine reports. */
   readonly concealed?: true;
   /** When this view was made. */
   readonly at: Millis;
-  /** Where it runs, e.g. `podman`. Only set while several engines are in use. */
+  /** The engine target of the lab, e.g. `podman`. Only set while several engines are in use. */
   readonly place?: string;
-  /** The command of the engine in `place`, e.g. `docker --context far`; null while it does not respond. */
+  /**
+   * The command line client for the lab's engine, e.g. `docker --context far`. Null while that engine does not respond.
+   */
   readonly cli?: string | null;
   /** Whether clients can write, and which nodes the lab can lose now. */
   readonly verdict: Verdict;
-  /** The text of `verdict`. */
+  /** A copy of the `text`, `detail` and `mark` of `verdict`. */
   readonly headline: {
     /** E.g. `Can lose any 1 node`. */
     readonly text: string;
@@ -63,17 +65,17 @@ export interface Lab {
   };
 }
 
-/** A lab, with what repairs it and how it was deployed. */
+/** A lab, with its possible repairs and details of its deploy. */
 export interface Inspection extends Lab {
   /** Alternatives that repair the lab, the least destructive first. */
   readonly repairs: readonly {
-    /** The command line that does it. */
+    /** The command line that runs this repair. */
     readonly command: string;
     readonly remedy: Remedy;
   }[];
   /** The actions in `then:` of the lab file, and whether they have run. Missing if there are none. */
   readonly followUps?: readonly FollowUp[];
-  /** Missing if its recipe is built in. */
+  /** The lab's recipe folder. Missing if the recipe is built in. */
   readonly recipe?: InspectedRecipe;
 }
 
@@ -84,33 +86,36 @@ export interface LabSummary {
   readonly recipeTitle: string;
   readonly createdAt: Millis | null;
   readonly nodes: readonly Pick<Node, 'name' | 'state' | 'cut' | 'aside' | 'entry' | 'outside' | 'host'>[];
-  /** From the last observation. Empty if there was none. */
+  /** The databases at the last observation. Empty if the lab has not been observed. */
   readonly databases: readonly Database[];
   readonly state: LabState;
   readonly runId: string | null;
-  /** Who deployed it, e.g. `anna@laptop`. Missing for labs of earlier versions. */
+  /** Who deployed the lab, e.g. `anna@laptop`. Missing if an earlier version of Quorate deployed it. */
   readonly owner?: { readonly name: string; readonly isYou: boolean };
   readonly warnings: readonly Warning[];
-  /** Where it runs, e.g. `podman`. Only set while several engines are in use. */
+  /** The engine target of the lab, e.g. `podman`. Only set while several engines are in use. */
   readonly place?: string;
   readonly verdict: Verdict;
 }
 
 /**
- * The status icon in the app. `ok`: a check. `warn`: a triangle. `danger`: an octagon. `run`: an arc. `todo`: a dot.
- * `stopped`: a square.
+ * The status icon in the app: a check mark for `ok`, a triangle for `warn`, an octagon for `danger`, an arc for `run`
+ * (in progress), a dot for `todo` and a square for `stopped`.
  */
 export type Mark = 'ok' | 'warn' | 'danger' | 'run' | 'todo' | 'stopped';
 
-/** What a lab can lose now. */
+/** Whether clients can write, and which nodes the lab can lose now. */
 export interface Verdict {
   /** The headline, e.g. `Can lose any 1 node`. Its wording can change. */
   readonly text: string;
-  /** Its second line. Can be empty. */
+  /** The second line of the headline. Can be empty. */
   readonly detail: string;
-  /** `ok` is green, `warn` amber and `danger` red. With the others, the lab is starting, stopped or not known. */
+  /**
+   * `ok` is green, `warn` amber and `danger` red. Any other mark means that the lab is starting or stopped, or that its
+   * state is unknown.
+   */
   readonly mark: Mark;
-  /** How many members can fail at once, whichever they are, so that clients can still write. */
+  /** How many members, whichever they are, can fail at once without stopping writes. */
   readonly margin: number;
   /** The running members whose loss, one at a time, would not stop writes. */
   readonly expendable: readonly string[];
@@ -127,7 +132,7 @@ export interface LabRequest {
   readonly name: string;
   /** E.g. `ovn-raft`. */
   readonly recipe: string;
-  /** If the recipe is a folder: the SHA-256 of the version that the lab has. */
+  /** The SHA-256 of the recipe folder that the lab uses. Missing for a built-in recipe. */
   readonly recipeVersion?: string;
   /** Number of nodes at the deploy. */
   readonly nodes: number;
@@ -135,9 +140,9 @@ export interface LabRequest {
   readonly memoryMiB: number;
   /** The settings of the recipe. */
   readonly settings: Readonly<Record<string, Setting>>;
-  /** Where it runs, e.g. `podman`. Missing if nothing was chosen. */
+  /** The engine target, e.g. `podman`. Missing if none was chosen. */
   readonly on?: string;
-  /** On an Incus cluster: its nodes are virtual machines instead of containers. */
+  /** Set if the nodes are virtual machines instead of containers. Only for an Incus cluster. */
   readonly vm?: true;
   /** Actions to run once the lab is healthy. The nodes store which of them have run. */
   readonly then?: readonly NextAction[];
@@ -147,9 +152,9 @@ export interface LabRequest {
 export interface NextAction {
   /** The action, e.g. `max-voters`. */
   readonly do: string;
-  /** Its node. Missing if it is for the whole lab. */
+  /** The node to run the action on. Missing if the action is for the whole lab. */
   readonly on?: string;
-  /** Its settings. */
+  /** The settings of the action. */
   readonly with: Readonly<Record<string, Setting>>;
 }
 
@@ -158,21 +163,21 @@ export interface FollowUp extends NextAction {
   /** The action's title, e.g. `Set cluster.max_voters`. */
   readonly title: string;
   /**
-   * `begun`: interrupted. `left`: skipped by the user. `unknown`: the lab is complete, but its nodes have no record of
-   * whether the action has run.
+   * `begun`: the action was interrupted. `left`: the user skipped it. `unknown`: the lab is completely deployed, but
+   * its nodes have no record of whether the action has run.
    */
   readonly state: 'todo' | 'begun' | 'done' | 'left' | 'unknown';
 }
 
-/** The recipe of a lab, if that is a folder. */
+/** The recipe folder of a lab. */
 export interface InspectedRecipe {
   /** Missing if the recipe cannot be read. */
   readonly version?: RecipeVersion;
-  /** Why it cannot be read. The lab is not observed then. */
+  /** Why the recipe cannot be read. A lab with such a problem is not observed. */
   readonly problem?: string;
   /**
-   * A sentence about a change since the deploy: the recipe's folder has changed or is gone, or a new lab would get
-   * another version.
+   * A sentence that says how the recipe has changed since the deploy: its folder was edited or removed, or a new lab
+   * would get another version.
    */
   readonly changed?: string;
 }

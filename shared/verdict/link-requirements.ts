@@ -7,14 +7,14 @@ import type { WriteRequirement, WriteObstacle } from './write-requirements.ts';
 import { formatList, plural } from '../text/sentences.ts';
 
 /**
- * Lists the voters that could vote in the next election: those that count now (`voting`), and the healthy ones that
- * only a cut link keeps out.
+ * Lists the voters that could vote in the next election: those that count towards the quorum now, and the healthy ones
+ * that only a cut link keeps from counting.
  */
 function listWorkingVoters({ replicas }: DatabaseView, { members, voting, leader }: Tally): readonly Replica[] {
-  const works = ({ node, answers, votes, cut, impaired }: Replica) =>
+  const isHealthyVoter = ({ node, answers, votes, cut, impaired }: Replica) =>
     members.includes(node) && answers && votes === true && cut !== true && impaired === undefined;
-  const isKeptOut = (one: Replica) => (leader === null ? one.cutFrom !== undefined : isCutFrom(one, leader));
-  return replicas.filter((one) => voting.includes(one.node) || (works(one) && isKeptOut(one)));
+  const isKeptOutByCut = (one: Replica) => (leader === null ? one.cutFrom !== undefined : isCutFrom(one, leader));
+  return replicas.filter((one) => voting.includes(one.node) || (isHealthyVoter(one) && isKeptOutByCut(one)));
 }
 
 /**
@@ -27,20 +27,18 @@ function buildVoterGroup(centre: Replica, voters: readonly Replica[], excluded: 
 }
 
 /**
- * Whether link faults affect who can be the next leader: some replica has peers that it cannot reach (`cutFrom`), or
- * that are too slow to reach for an election (`farFrom`). False if the majority is already lost, or the product needs
- * all links anyway.
+ * Whether link faults affect who can be the next leader. They do if some replica is cut from a peer, or its link to a
+ * peer is too slow for an election. They do not if the majority is already lost, or the product needs all links anyway.
  */
 const dependsOnLinks = ({ replicas, traits }: DatabaseView, { state }: Tally): boolean =>
   (state === 'quorum' || state === 'no-leader') &&
   traits.needsAllLinks !== true &&
-  replicas.some(({ cutFrom, farFrom }) => cutFrom !== undefined || farFrom !== undefined);
+  replicas.some(({ cutFrom, farFrom: slowPeers }) => cutFrom !== undefined || slowPeers !== undefined);
 
 /**
- * Returns the quorum requirements of a database whose links have faults. Null if the links do not matter. A leader has
- * to reach a majority directly, so counting voters is not enough: `count` voters must survive within one of the
- * `groups`, each of which is a possible leader with the voters that it reaches. The first requirement only considers
- * cuts. The second is uncertain (`maybe`), and also considers slow links and missed writes.
+ * Returns the quorum requirements of a database whose links have faults, or null if the links do not matter.
+ * A leader has to reach a majority directly, so counting voters is not enough. A majority must survive within one
+ * group, which is a possible leader with the voters that it reaches.
  */
 export function listLinkedQuorumRequirements(database: DatabaseView, tally: Tally): readonly WriteRequirement[] | null {
   if (!dependsOnLinks(database, tally)) return null;
@@ -51,44 +49,51 @@ export function listLinkedQuorumRequirements(database: DatabaseView, tally: Tall
     nodes: workingVoters.map(({ node }) => node),
     count: needed,
   } as const;
-  // Only the voters that count now are electable. Any other has missed the leader's writes, so the voters that have
-  // those writes will not elect it.
+  // Only the voters that count now are electable. Any other voter has missed the leader's writes, so the rest will not
+  // elect it.
   const electable = workingVoters.filter(({ node }) => voting.includes(node));
-  return [
-    {
-      ...majorityRequirement,
-      why: `${database.short} needs ${needed} of ${voters} voters that reach their leader`,
-      groups: workingVoters.map((one) => buildVoterGroup(one, workingVoters)),
-    },
-    {
-      ...majorityRequirement,
-      why: `With these links, the voters of ${database.short} may not be able to elect a leader`,
-      maybe: true,
-      groups: electable.map((one) => buildVoterGroup(one, workingVoters, one.node === leader ? [] : one.farFrom)),
-    },
-  ];
+  const certainRequirement: WriteRequirement = {
+    ...majorityRequirement,
+    why: `${database.short} needs ${needed} of ${voters} voters that reach their leader`,
+    groups: workingVoters.map((one) => buildVoterGroup(one, workingVoters)),
+  };
+  // Slow links only hinder an election, so they do not affect the group of the current leader.
+  const listSlowPeers = ({ node, farFrom: slowPeers }: Replica) => (node === leader ? [] : slowPeers);
+  const uncertainRequirement: WriteRequirement = {
+    ...majorityRequirement,
+    why: `With these links, the voters of ${database.short} may not be able to elect a leader`,
+    maybe: true,
+    groups: electable.map((one) => buildVoterGroup(one, workingVoters, listSlowPeers(one))),
+  };
+  return [certainRequirement, uncertainRequirement];
 }
 
 /** Returns the largest set of voters that can still work together after the `lost` nodes fail. */
-export function listRemainingVoters(database: DatabaseView, tally: Tally, lost: readonly string[]): readonly string[] {
-  if (!dependsOnLinks(database, tally)) return tally.voting.filter((node) => !lost.includes(node));
+export function listRemainingVoters(
+  database: DatabaseView,
+  tally: Tally,
+  lostNodes: readonly string[],
+): readonly string[] {
+  if (!dependsOnLinks(database, tally)) return tally.voting.filter((node) => !lostNodes.includes(node));
   const workingVoters = listWorkingVoters(database, tally);
   const groups = workingVoters.map((one) => buildVoterGroup(one, workingVoters));
-  return findLargestSurvivingGroup(groups, lost);
+  return findLargestSurvivingGroup(groups, lostNodes);
 }
 
 /**
  * Whether the leader is among the `lost` nodes, or has no majority without them. With cut links, another voter may
  * still have a majority even then.
  */
-export const losesLeader = ({ leader, votes, voting, needed }: Tally, lost: readonly string[]): boolean =>
+export const losesLeader = (
+  { leader, votes: hasElections, voting, needed }: Tally,
+  lostNodes: readonly string[],
+): boolean =>
   leader !== null &&
-  (lost.includes(leader) || (votes && voting.filter((node) => !lost.includes(node)).length < needed));
+  (lostNodes.includes(leader) || (hasElections && voting.filter((node) => !lostNodes.includes(node)).length < needed));
 
 /**
- * Whether the product may form a new group after the loss of a member. That applies to products whose members need
- * links to all others (`needsAllLinks`): a member that a cut keeps out now could take the place of the lost member.
- * Only the product knows which group it will form.
+ * Whether the members may form a new group after one of them is lost. This only happens in products whose members each
+ * need links to all others. There, a member that a cut keeps out now could take the place of the lost one.
  */
 export function mayRegroup({ traits, replicas }: DatabaseView, { state, members, voting }: Tally): boolean {
   if (traits.needsAllLinks !== true || state === 'lost') return false;
@@ -104,24 +109,28 @@ export function describeClientReach(database: DatabaseView, { node, reachedBy = 
   return `${describeReachingNodes(reachedBy)} ${role}, ${node}`;
 }
 
+/** `reachedBy` lists the nodes whose clients reach a replica. It is only set if some clients do not. */
+const isReachedByAllClients = ({ reachedBy }: Replica): boolean => reachedBy === undefined;
+const isReachedByNoClient = ({ reachedBy }: Replica): boolean => reachedBy?.length === 0;
+
 const describeReachingNodes = (nodes: readonly string[]) =>
   nodes.length === 0
     ? 'No other node reaches'
     : `Only ${formatList(nodes)} ${plural(nodes.length, 'reaches', 'reach')}`;
 
 /**
- * Returns the requirements for clients to reach a database despite link faults. Clients run on the lab's nodes, so a
- * surviving node has to reach the server that accepts writes, both now and after a failover. A replica's `reachedBy`
- * lists the nodes whose clients reach it, and is undefined if all do. A requirement says that `count` of its `nodes`
- * must survive. It only applies if the nodes in `onlyIfLost` are lost, and the node `unlessLost` is not.
+ * Returns the requirements for clients to reach a database despite link faults. Each requirement is a set of nodes, of
+ * which `count` must survive.
+ * Clients run on the lab's nodes. So a surviving node has to reach the server that accepts writes, both now and after a
+ * failover.
  */
 export function listReachabilityRequirements(database: DatabaseView, tally: Tally): readonly WriteRequirement[] {
   const { replicas, traits, short } = database;
-  const { leader, voting, votes } = tally;
-  if (replicas.every(({ reachedBy }) => reachedBy === undefined)) return [];
-  // If every voter accepts writes, one voter must survive that some client reaches.
+  const { leader, voting, votes: hasElections } = tally;
+  if (replicas.every(isReachedByAllClients)) return [];
+  // If every voter accepts writes, it is enough that one voter survives which some client reaches.
   if (traits.forwardsWrites === true || traits.leaderless === true) {
-    const reachableVoters = replicas.filter((one) => voting.includes(one.node) && one.reachedBy?.length !== 0);
+    const reachableVoters = replicas.filter((one) => voting.includes(one.node) && !isReachedByNoClient(one));
     const why = `No other node reaches a server of ${short}`;
     return reachableVoters.length === voting.length
       ? []
@@ -129,55 +138,58 @@ export function listReachabilityRequirements(database: DatabaseView, tally: Tall
   }
   const leaderReplica = replicas.find(({ node }) => node === leader);
   if (leaderReplica === undefined) return [];
-  const listAutomaticSuccessors = () => (database.promotedBy === undefined ? [] : listFailoverReadyNodes(database));
-  const candidates = votes ? voting : listAutomaticSuccessors();
-  const hasMissingVoters = votes && voting.length < tally.voters;
+  const hasFailoverManager = database.promotedBy !== undefined;
+  const listAutomaticSuccessors = () => (hasFailoverManager ? listFailoverReadyNodes(database) : []);
+  const candidates = hasElections ? voting : listAutomaticSuccessors();
+  const hasMissingVoters = hasElections && voting.length < tally.voters;
   const connectedReplicas = replicas.filter(({ answers, cut }) => answers && cut !== true);
-  // Whether some running node could not reach this server as a client. With votes, a node that is also cut from the
-  // server as a peer is ignored, because that node would not elect the server. A failover manager uses ports of its
-  // own, so it can promote a server that clients cannot reach.
+  // Whether some connected node could not reach this server as a client. In a database with elections, a node that is
+  // also cut from the server as a peer is ignored, because it would not elect the server.
   const isUnreachableForSome = (one: Replica) =>
     connectedReplicas.some(
-      ({ node }) => node !== one.node && one.reachedBy?.includes(node) === false && !(votes && isCutFrom(one, node)),
+      ({ node }) =>
+        node !== one.node && one.reachedBy?.includes(node) === false && !(hasElections && isCutFrom(one, node)),
     );
   const unreachableCandidates = replicas.filter(
     (one) => one !== leaderReplica && candidates.includes(one.node) && isUnreachableForSome(one),
   );
-  // A leader that no client reaches needs no requirement if that is already reported as an outage.
-  const isAlreadyOutage = leaderReplica.reachedBy?.length === 0 && database.outage !== undefined;
-  const badSuccessor = ({ node, reachedBy = [] }: Replica): WriteObstacle => ({
+  const isOutageAlreadyReported = isReachedByNoClient(leaderReplica) && database.outage !== undefined;
+  const buildBadSuccessorObstacle = ({ node, reachedBy = [] }: Replica): WriteObstacle => ({
     cause: 'bad-successor',
     why: `${describeReachingNodes(reachedBy)} ${node}, which could take over ${short}`,
     maybe: true,
   });
-  return [
-    // While the leader runs, some node whose client reaches the leader must survive.
-    ...(leaderReplica.reachedBy === undefined || isAlreadyOutage
-      ? []
-      : [
-          {
-            cause: 'outage',
-            why: describeClientReach(database, leaderReplica),
-            nodes: leaderReplica.reachedBy,
-            count: 1,
-            unlessLost: leaderReplica.node,
-          } as const,
-        ]),
-    // Once the leader is lost, the same goes for each candidate that could succeed it.
-    ...unreachableCandidates.map((one) => ({
-      ...badSuccessor(one),
-      nodes: one.reachedBy ?? [],
+  const requirements: WriteRequirement[] = [];
+  // While the leader runs, some node whose client reaches the leader must survive.
+  if (leaderReplica.reachedBy !== undefined && !isOutageAlreadyReported) {
+    requirements.push({
+      cause: 'outage',
+      why: describeClientReach(database, leaderReplica),
+      nodes: leaderReplica.reachedBy,
+      count: 1,
+      unlessLost: leaderReplica.node,
+    });
+  }
+  // Once the leader is lost, some node must survive whose client reaches the successor.
+  for (const candidate of unreachableCandidates) {
+    requirements.push({
+      ...buildBadSuccessorObstacle(candidate),
+      nodes: candidate.reachedBy ?? [],
       count: 1,
       onlyIfLost: [leaderReplica.node],
-      unlessLost: one.node,
-    })),
-    // A leader that has already lost some voters can also lose its majority, and be replaced while it still runs. So
-    // enough other voters must survive. One unreachable candidate is enough to give the reason.
-    ...unreachableCandidates.slice(0, hasMissingVoters ? 1 : 0).map((one): WriteRequirement => ({
-      ...badSuccessor(one),
+      unlessLost: candidate.node,
+    });
+  }
+  // If voters are already missing, the leader could lose its majority, and an unreachable candidate could replace it
+  // while it still runs. So enough of the leader's voters must survive.
+  const [exampleCandidate] = unreachableCandidates;
+  if (hasMissingVoters && exampleCandidate !== undefined) {
+    requirements.push({
+      ...buildBadSuccessorObstacle(exampleCandidate),
       nodes: voting.filter((node) => node !== leaderReplica.node),
       count: Math.max(1, tally.needed - 1),
       unlessLost: leaderReplica.node,
-    })),
-  ];
+    });
+  }
+  return requirements;
 }

@@ -37,8 +37,8 @@ export async function listSnapshots(cli: CliContext, lab: string | undefined): P
     if (snapshots.length === 0)
       return [`There are no snapshots. \`quorate snapshot take ${lab ?? 'LAB'}\` saves a lab.`];
     const rows = snapshots.map((snapshot) => {
-      // A time of 0 means that the time is unknown.
-      const takenAt = snapshot.takenAt === 0 ? '' : `${new Date(snapshot.takenAt).toISOString().slice(0, 19)}Z`;
+      const isTimeUnknown = snapshot.takenAt === 0;
+      const takenAt = isTimeUnknown ? '' : `${new Date(snapshot.takenAt).toISOString().slice(0, 19)}Z`;
       return [
         snapshot.lab,
         snapshot.name,
@@ -52,9 +52,9 @@ export async function listSnapshots(cli: CliContext, lab: string | undefined): P
   });
 }
 
-function getRemark({ complete, proof }: Snapshot): string {
-  if (!complete) return 'interrupted: cannot be restored';
-  return proof === true ? 'taken by an unfinished proof' : '';
+function getRemark({ complete: isComplete, proof: isFromProof }: Snapshot): string {
+  if (!isComplete) return 'interrupted: cannot be restored';
+  return isFromProof === true ? 'taken by an unfinished proof' : '';
 }
 
 /**
@@ -70,11 +70,11 @@ export async function restoreSnapshot(
   const currentLab = (await fetchLabSummaries(cli)).find((one) => one.name === lab);
   const snapshot = await findSnapshot(cli, lab, name);
   if (currentLab !== undefined && snapshot !== undefined) {
-    const since = new Date(snapshot.takenAt).toLocaleString('en-GB');
+    const takenAtText = new Date(snapshot.takenAt).toLocaleString('en-GB');
     const addedNodes = currentLab.nodes.filter((node) => !snapshot.nodes.some((saved) => saved.name === node.name));
     const addedNodesText =
       addedNodes.length === 0 ? '' : `, and ${addedNodes.map((node) => node.name).join(', ')}, added since`;
-    const question = `Restore ${lab} to ${name}? This discards all changes since ${since}${addedNodesText}.`;
+    const question = `Restore ${lab} to ${name}? This discards all changes since ${takenAtText}${addedNodesText}.`;
     await requireConsent(cli, options, question, 'Nothing was changed.');
   }
   const { runId } = await withApproval(cli, options, () => cli.client.call('snapshot.restore', { lab, name }));

@@ -25,8 +25,8 @@ export interface LinkCommandOptions extends CommonOptions {
 }
 
 /**
- * The command line options of `quorate partition`. Each option selects a shape of partition. Its value is the node that
- * the user has given, as in `--isolate node-1`, or true if the option stands alone.
+ * The command line options of `quorate partition`. Each option selects a shape of partition, such as a ring. An
+ * option's value is a node, as in `--isolate node-1`, or true if it was given without a node.
  */
 export interface PartitionOptions extends CommonOptions {
   readonly isolate?: string | true;
@@ -64,18 +64,23 @@ export function parsePartitionArguments(
   sides: readonly string[],
   { isolate, bridge, oneWay, ring }: PartitionOptions,
 ): Partition {
-  // Returns a list with the partition that an option selects, or an empty list if the option is absent.
-  const shapeAroundNode = (shape: 'isolate' | 'bridge' | 'one-way', node: string | true | undefined): Partition[] =>
-    node === undefined ? [] : [node === true ? { shape } : { shape, node }];
+  const listPartitionIfRequested = (
+    shape: 'isolate' | 'bridge' | 'one-way',
+    optionValue: string | true | undefined,
+  ): Partition[] => {
+    if (optionValue === undefined) return [];
+    const isWithoutNode = optionValue === true;
+    return [isWithoutNode ? { shape } : { shape, node: optionValue }];
+  };
   const groups = sides.map((side) => side.split(',').filter((name) => name !== ''));
   const hasNoOtherShape = [isolate, bridge, ring].every((option) => option === undefined);
   // Together with sides, a bare `--one-way` is not a shape of its own: it cuts the sides in one direction only.
   if (sides.length > 0 && oneWay === true && hasNoOtherShape) return { shape: 'groups', groups, oneWay };
   const requestedPartitions: readonly Partition[] = [
     ...(sides.length === 0 ? [] : [{ shape: 'groups' as const, groups }]),
-    ...shapeAroundNode('isolate', isolate),
-    ...shapeAroundNode('bridge', bridge),
-    ...shapeAroundNode('one-way', oneWay),
+    ...listPartitionIfRequested('isolate', isolate),
+    ...listPartitionIfRequested('bridge', bridge),
+    ...listPartitionIfRequested('one-way', oneWay),
     ...(ring === true ? [{ shape: 'ring' as const }] : []),
   ];
   if (requestedPartitions[0] !== undefined && requestedPartitions.length === 1) return requestedPartitions[0];

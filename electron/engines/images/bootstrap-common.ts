@@ -4,8 +4,8 @@ import type { Readable } from 'node:stream';
 import { LabError } from '../../../shared/errors.ts';
 
 /**
- * The folder in which debootstrap and mmdebstrap build the Debian root file system. It is not /tmp, which is often a
- * tmpfs mounted `nodev`, where no device files can be created.
+ * The folder in which debootstrap and mmdebstrap build the Debian root file system. The default is not /tmp, because
+ * that is often mounted `nodev`, which forbids device files.
  */
 export const bootstrapFolder = process.env['TMPDIR'] ?? '/var/tmp';
 
@@ -35,7 +35,6 @@ export const slimConfigFiles: Readonly<Record<string, { readonly text: string; r
 
 interface WaitOptions {
   readonly name: string;
-  /** The child's streams that carry log text. */
   readonly output: readonly Readable[];
   readonly onLine?: (line: string) => void;
   readonly signal: AbortSignal;
@@ -45,7 +44,7 @@ interface WaitOptions {
 
 /**
  * Waits for a bootstrap program to exit, and passes its output lines to `onLine`.
- * @throws LabError 'image/unavailable' with the last lines if it fails, 'cancelled'
+ * @throws LabError 'image/unavailable' with the last lines of output if the program fails; 'cancelled'
  */
 export async function waitForBootstrapProcess(child: ChildProcess, options: WaitOptions): Promise<void> {
   const { name, output, onLine, signal, stop = () => child.kill('SIGTERM') } = options;

@@ -5,8 +5,8 @@ import { fillPlaceholders, joinTemplate, usesPlaceholder, type PreseedPlaceholde
 import type { LxdSettings } from './settings.ts';
 
 /**
- * A reference to the trust password, which a command of the plan prints and the plan captures. The password, the
- * certificate and the tokens only exist during a deployment, and are not stored.
+ * A reference to the trust password. While a plan runs, it captures the password from the output of a command. The
+ * password, the certificate and the tokens only exist during a deploy, and are not stored.
  */
 export const capturedTrustPassword = { captured: 'password' } as const satisfies CommandArgument;
 /** A reference to the captured cluster certificate. */
@@ -19,21 +19,20 @@ const capturedToken = (node: string) => ({ captured: getTokenCaptureName(node) }
  */
 export function fillBootstrapPreseed(
   { bootstrap }: Pick<LxdSettings, 'bootstrap'>,
-  first: LxdNode,
+  firstNode: LxdNode,
 ): readonly CommandArgument[] {
-  return fillPlaceholders(bootstrap, { ...getNodeValues(first), PASSWORD: capturedTrustPassword });
+  return fillPlaceholders(bootstrap, { ...getNodeValues(firstNode), PASSWORD: capturedTrustPassword });
 }
 
 /**
  * Fills in the preseed of a joining node.
- * @param join the template
- * @param peer the member that the node contacts; null if unknown, which leaves the placeholder in the text
+ * @param peer the member that the node contacts. If it is null, `$BOOTSTRAP_ADDRESS` stays in the text.
  */
-export function fillJoinPreseed(join: string, addresses: LxdNode, peer: LxdNode | null): readonly CommandArgument[] {
-  return fillPlaceholders(join, {
-    ...getNodeValues(addresses),
+export function fillJoinPreseed(template: string, labNode: LxdNode, peer: LxdNode | null): readonly CommandArgument[] {
+  return fillPlaceholders(template, {
+    ...getNodeValues(labNode),
     ...(peer === null ? {} : { BOOTSTRAP_ADDRESS: clusterAddress(peer) }),
-    TOKEN: capturedToken(addresses.node),
+    TOKEN: capturedToken(labNode.node),
     CERTIFICATE: capturedClusterCertificate,
     PASSWORD: capturedTrustPassword,
   });
@@ -56,15 +55,15 @@ export function formatWithPlaceholders(parts: readonly CommandArgument[], node: 
   return parts
     .map((part) => {
       if (typeof part === 'string') return part;
-      const match = captures.find(([, reference]) => reference.captured === part.captured);
-      return match === undefined ? '' : `$${match[0]}`;
+      const [placeholder] = captures.find(([, reference]) => reference.captured === part.captured) ?? [];
+      return placeholder === undefined ? '' : `$${placeholder}`;
     })
     .join('');
 }
 
 /** Returns the placeholder values that are known before the plan runs: the node's name and addresses. */
-const getNodeValues = (addresses: LxdNode): Partial<Record<PreseedPlaceholder, CommandArgument>> => ({
-  NODE: addresses.node,
-  ADDRESS: clusterAddress(addresses),
-  ...(apiAddress(addresses) === null ? {} : { API_ADDRESS: apiAddress(addresses) ?? '' }),
+const getNodeValues = (labNode: LxdNode): Partial<Record<PreseedPlaceholder, CommandArgument>> => ({
+  NODE: labNode.node,
+  ADDRESS: clusterAddress(labNode),
+  ...(apiAddress(labNode) === null ? {} : { API_ADDRESS: apiAddress(labNode) ?? '' }),
 });

@@ -19,65 +19,69 @@ const fullSizeArgs = ['-s', '1472'] as const;
  * - A single node has no tunnel, and gets no step.
  * - A new lab with demo workloads is tested with pings between the workloads.
  * - Any other lab is tested with the probe packets that the observer sends through the tunnels.
- * @param hasDemo whether the nodes have workload ports
- * @param health the step that waited for the lab to be healthy. If its condition is unmet again, that is reported as
- *   the reason for a missing packet.
+ * @param healthStep the step that waits for the lab to be healthy. If the lab is unhealthy again, that is reported
+ *   instead of the missing packet.
  */
 export function packetSteps(
   lab: OvnLab,
   nodes: readonly OvnNodeAddresses[],
-  hasDemo: boolean,
-  health: StepOf<'wait'>,
+  hasDemoWorkloads: boolean,
+  healthStep: StepOf<'wait'>,
 ): readonly Step[] {
   const [first, ...others] = nodes;
   if (first === undefined || others.length === 0) return [];
   const isNewLab = lab.view === null;
-  if (hasDemo && isNewLab) return [pingStep(lab.request.name, first, others)];
-  const script = others.flatMap((other) => probeCommands(first, other));
-  const step = probeStep('Send a packet through the tunnels', nodes, script);
-  return [{ ...step, unmet: (view) => health.unmet(view) ?? step.unmet(view) }];
+  if (hasDemoWorkloads && isNewLab) return [buildPingStep(lab.request.name, first, others)];
+  const script = others.flatMap((other) => listProbeCommands(first, other));
+  const step = buildProbeStep('Send a packet through the tunnels', nodes, script);
+  return [{ ...step, unmet: (view) => healthStep.unmet(view) ?? step.unmet(view) }];
 }
 
 /** Matches what `ping` and `ovs-vsctl` print when they time out. */
 const timeoutPattern = /100% packet loss|Alarm clock/;
 
 /**
- * Runs the step `health` and {@link packetSteps} concurrently. On a slow machine the lab can take longer to form than
- * the ping waits, so a ping that times out is retried.
+ * Plans `healthStep` and {@link planPacketSteps} to run concurrently. On a slow machine, the lab can take longer to
+ * form than the ping waits. So after a timeout, the commands of `healthStep` wait for the lab, and the failed command
+ * is retried.
  */
 export function healthAndPacketSteps(
   lab: OvnLab,
   nodes: readonly OvnNodeAddresses[],
-  hasDemo: boolean,
-  health: StepOf<'wait'>,
+  hasDemoWorkloads: boolean,
+  healthStep: StepOf<'wait'>,
 ): readonly Step[] {
-  // A step's `prepareRetry` returns the commands to run before a failed command is retried, or null for no retry.
-  const retryAfterTimeout = (_command: NodeCommand, output: string) =>
-    timeoutPattern.test(output) ? health.script : null;
-  const retryingSteps = packetSteps(lab, nodes, hasDemo, health).map((step) =>
-    step.kind === 'commands' ? { ...step, prepareRetry: retryAfterTimeout } : step,
+  const noRetry = null;
+  const getCommandsBeforeRetry = (_command: NodeCommand, output: string) =>
+    timeoutPattern.test(output) ? healthStep.script : noRetry;
+  const retryingSteps = packetSteps(lab, nodes, hasDemoWorkloads, healthStep).map((step) =>
+    step.kind === 'commands' ? { ...step, prepareRetry: getCommandsBeforeRetry } : step,
   );
-  return runConcurrently([health, ...retryingSteps]);
+  return runConcurrently([healthStep, ...retryingSteps]);
 }
 
 /**
  * The last step of adding a node: waits until a packet has crossed a tunnel between that node and any other chassis.
- * @param peer the other chassis in the commands that the command history shows for this step
+ * @param peer the chassis that the command history shows as the sender. The wait itself accepts any chassis.
  */
 export function joinedPacketStep(labNode: OvnNodeAddresses, peer: OvnNodeAddresses): StepOf<'wait'> {
-  return probeStep(`Send a packet through a tunnel of ${labNode.node}`, [labNode], probeCommands(peer, labNode));
+  return buildProbeStep(
+    `Send a packet through a tunnel of ${labNode.node}`,
+    [labNode],
+    listProbeCommands(peer, labNode),
+  );
 }
 
 /**
- * A step that pings the demo workload of each other node from that of `from`. The workload of node N is called `vmN`
- * and has the address 10.0.0.N.
+ * A step that pings the demo workloads of the `others` from the demo workload of `from`. The workload of node N is
+ * called `vmN` and has the address 10.0.0.N.
  */
-function pingStep(lab: string, from: OvnNodeAddresses, others: readonly OvnNodeAddresses[]): Step {
+function buildPingStep(lab: string, from: OvnNodeAddresses, others: readonly OvnNodeAddresses[]): Step {
   const port = getDemoPortName(from.node);
   const timeoutSeconds = Math.max(packetTimeoutSeconds, others.length * 3);
   // Open vSwitch drops the first packet in each direction while it resolves the tunnel's other end, so ping repeats at
   // a short interval.
-  const ping = ({ number }: OvnNodeAddresses) =>
+  const buildPingCommand = ({ number }: OvnNodeAddresses) =>
     on(
       from.node,
       'ping',
@@ -95,15 +99,16 @@ function pingStep(lab: string, from: OvnNodeAddresses, others: readonly OvnNodeA
     );
   const chain = [
     waitForPort(from.node, timeoutSeconds),
-    ...withQuickArp(from.node, port, timeoutSeconds, others.map(ping)),
+    ...withQuickArp(from.node, port, timeoutSeconds, others.map(buildPingCommand)),
   ];
   return commandsStep('packet', 'Ping through the tunnels', [chain], {
     timeout: (2 * timeoutSeconds + 10) * 1000,
-    // The last argument of the failed command shows whether it was the wait for the port, or a ping and to which node.
-    explainFailure: (_output, { node, words }) => {
-      if (words.at(-1) === ovnInstalledCondition)
+    explainFailure: (_output, { node, words: argv }) => {
+      const lastArgument = argv.at(-1);
+      const isPortWait = lastArgument === ovnInstalledCondition;
+      if (isPortWait)
         return { message: `ovn-controller on ${node} did not install the flows of ${getDemoPortName(node)}.` };
-      const to = others.find(({ number }) => words.at(-1) === `10.0.0.${number}`);
+      const to = others.find(({ number }) => lastArgument === `10.0.0.${number}`);
       if (to === undefined) return null;
       return {
         message: `No packet came back through the tunnel between ${from.node} and ${to.node}: ${port} cannot ping vm${to.number} with packets of full size.`,
@@ -117,7 +122,11 @@ function pingStep(lab: string, from: OvnNodeAddresses, others: readonly OvnNodeA
  * A step that waits until the observer's probe packets cross a tunnel of each node. A ping is unsuitable in a lab that
  * has been in use: the user may have added ACLs or moved the workload ports, and a failure would roll back the run.
  */
-function probeStep(title: string, nodes: readonly OvnNodeAddresses[], script: readonly NodeCommand[]): StepOf<'wait'> {
+function buildProbeStep(
+  title: string,
+  nodes: readonly OvnNodeAddresses[],
+  script: readonly NodeCommand[],
+): StepOf<'wait'> {
   return {
     kind: 'wait',
     id: 'packet',
@@ -139,27 +148,29 @@ function describeMissingPacket(view: LabView, node: string): string | null {
   const peers = view.nodes.filter(
     ({ name, state, cut }) => name !== node && state === 'running' && !cut && chassis.has(name),
   );
-  if (peers.length === 0 && view.logical.sb.answers) return null;
-  const names = peers.length === 1 ? peers[0]?.name : 'any other node';
-  return `no packet has crossed the tunnel between ${node} and ${names}`;
+  // The list of chassis comes from the Southbound, so it only counts while that database responds.
+  const isOnlyRunningChassis = peers.length === 0 && view.logical.sb.answers;
+  if (isOnlyRunningChassis) return null;
+  const peerText = peers.length === 1 ? peers[0]?.name : 'any other node';
+  return `no packet has crossed the tunnel between ${node} and ${peerText}`;
 }
 
 /**
  * Returns the manual equivalent of the observer's probe: one end sends an empty frame into the tunnel, and the other
  * end waits until it has counted it.
  */
-function probeCommands(from: OvnNodeAddresses, to: OvnNodeAddresses): readonly NodeCommand[] {
+function listProbeCommands(from: OvnNodeAddresses, to: OvnNodeAddresses): readonly NodeCommand[] {
   // Runs `command` on `labNode` once its tunnel to `peer` exists, with the tunnel's OpenFlow port number in `$port`.
   const withTunnelPort = (labNode: OvnNodeAddresses, peer: OvnNodeAddresses, command: string) => {
-    const find = `ovs-vsctl --bare --columns=ofport find interface options:remote_ip=${peer.address.underlay} "ofport>0"`;
-    const wait = `until port=$(${find} | grep .); do sleep 0.1; done`;
-    return on(labNode.node, 'timeout', String(packetTimeoutSeconds), 'sh', '-ec', `${wait}; ${command}`);
+    const findPortCommand = `ovs-vsctl --bare --columns=ofport find interface options:remote_ip=${peer.address.underlay} "ofport>0"`;
+    const waitForPortCommand = `until port=$(${findPortCommand} | grep .); do sleep 0.1; done`;
+    return on(labNode.node, 'timeout', String(packetTimeoutSeconds), 'sh', '-ec', `${waitForPortCommand}; ${command}`);
   };
   // An empty broadcast frame with the experimental EtherType 0x88b5.
-  const send = 'ovs-ofctl packet-out br-int controller output:$port ffffffffffff02000000000088b5';
+  const sendFrameCommand = 'ovs-ofctl packet-out br-int controller output:$port ffffffffffff02000000000088b5';
   return [
     withTunnelPort(to, from, 'echo "tunnel port $port"'),
-    withTunnelPort(from, to, `for i in 1 2 3 4 5; do ${send}; sleep 0.1; done`),
+    withTunnelPort(from, to, `for i in 1 2 3 4 5; do ${sendFrameCommand}; sleep 0.1; done`),
     withTunnelPort(to, from, 'until ovs-ofctl dump-ports br-int $port | grep "rx pkts=[1-9]"; do sleep 0.1; done'),
   ];
 }

@@ -96,7 +96,7 @@
 {/if}
 <Connections connections={(view.connections ?? []).filter(({ port }) => port === database.ports?.clients)} />
 {#if view.databases.length > 1}
-  <Section title={words.all} note={String(view.databases.length)} folded>
+  <Section title={words.all} note={String(view.databases.length)} startsCollapsed>
     <!-- `unexplained` omits the sentence below the table that explains disagreements about the leader. -->
     <LeaderTable databases={view.databases} unexplained />
   </Section>

@@ -20,15 +20,18 @@
   const words = labWords.lab;
   /** The maximum number of tunnels listed at first. A large lab has more than a thousand. */
   const maxRows = 24;
-  const notUp = $derived(tunnels.filter(({ state }) => state !== 'up'));
-  /** Whether all tunnels are listed. This is the only way to select any tunnel with the keyboard. */
+  const tunnelsNotUp = $derived(tunnels.filter(({ state }) => state !== 'up'));
+  /**
+   * Whether all tunnels are listed. Keyboard users need the full list, because they cannot select a tunnel anywhere
+   * else.
+   */
   let showsAll = $state(false);
-  const shown = $derived.by(() => {
-    if (showsAll) return [...notUp, ...tunnels.filter(({ state }) => state === 'up')];
-    return (notUp.length > 0 ? notUp : tunnels).slice(0, maxRows);
+  const listedTunnels = $derived.by(() => {
+    if (showsAll) return [...tunnelsNotUp, ...tunnels.filter(({ state }) => state === 'up')];
+    return (tunnelsNotUp.length > 0 ? tunnelsNotUp : tunnels).slice(0, maxRows);
   });
   const rows = $derived(
-    shown.map((tunnel) => ({
+    listedTunnels.map((tunnel) => ({
       key: getTunnelKey(tunnel),
       title: words.tunnelEnds(tunnel.from, tunnel.to),
       note: `${tunnel.type} ${tunnel.state}`,
@@ -39,11 +42,11 @@
 
 <Section
   title={words.tunnels}
-  note={labWords.node.service.tunnels(tunnels.length - notUp.length, tunnels.length)}
-  folded={notUp.length === 0}
+  note={labWords.node.service.tunnels(tunnels.length - tunnelsNotUp.length, tunnels.length)}
+  startsCollapsed={tunnelsNotUp.length === 0}
 >
   <Rows {rows} onSelect={(key) => lab.selectLink(key)} />
-  {#if showsAll || shown.length < tunnels.length}
+  {#if showsAll || listedTunnels.length < tunnels.length}
     <Button small kind="quiet" aria-expanded={showsAll} onclick={() => (showsAll = !showsAll)}>
       {showsAll ? pageWords.common.showFewer : pageWords.common.showAll(tunnels.length)}
     </Button>

@@ -20,13 +20,14 @@ export const entityWords = {
     traffic: 'Traffic goes to',
     onNode: (node: string) => `On ${node}`,
     details: 'Details',
-    onAll: (nodes: number) => {
-      if (nodes === 1) return 'its only node';
-      return nodes === 2 ? 'both nodes' : `all ${String(nodes)} nodes`;
+    onAll: (nodeCount: number) => {
+      if (nodeCount === 1) return 'its only node';
+      return nodeCount === 2 ? 'both nodes' : `all ${String(nodeCount)} nodes`;
     },
     onNone: 'on no node',
     notKnown: 'location unknown',
-    holds: (what: string, at: number | null) => `has ${what}${at === null ? '' : ` as of ${formatTimeOfDay(at)}`}`,
+    holds: (objectList: string, staleSince: number | null) =>
+      `has ${objectList}${staleSince === null ? '' : ` as of ${formatTimeOfDay(staleSince)}`}`,
     none: 'No objects yet.',
     noneText: 'There are no instances, storage pools or networks.',
     unasked: 'Unknown until the nodes respond.',

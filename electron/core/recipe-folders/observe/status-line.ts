@@ -8,55 +8,59 @@ export const maxStatusChars = 64 * 1024;
 /** The values that `role` can have in a status line. */
 export const statusRoles = ['none', 'stopped', 'joining', 'learner', 'candidate', 'follower', 'leader'] as const;
 
-const text = (maxChars: number) =>
+const textSchema = (maxChars: number) =>
   v.pipe(
     v.string('must be a string'),
     v.transform((value) => sanitiseScriptText(value, maxChars)),
   );
 /** A server or cluster id. It must be a string: JSON numbers lose digits above 2^53, so two ids could become equal. */
-const id = v.pipe(v.string('must be a string; use `tostring` in jq'), text(80));
-const sentence = v.pipe(
-  text(300),
+const idSchema = v.pipe(v.string('must be a string; use `tostring` in jq'), textSchema(80));
+const sentenceSchema = v.pipe(
+  textSchema(300),
   v.transform((value) => value.replace(/\.$/, '')),
 );
-const flag = v.boolean('must be true or false');
-const integerFrom = (least: number) => {
-  const message = `must be a whole number from ${least} on`;
-  return v.pipe(v.number(message), v.integer(message), v.minValue(least, message));
+const booleanSchema = v.boolean('must be true or false');
+const integerSchemaFrom = (minimum: number) => {
+  const message = `must be a whole number from ${minimum} on`;
+  return v.pipe(v.number(message), v.integer(message), v.minValue(minimum, message));
 };
 
-const member = v.pipe(
+const memberSchema = v.pipe(
   v.strictObject({
-    address: v.optional(text(200)),
-    id: v.optional(id),
-    votes: v.optional(flag),
-    reachable: v.optional(flag),
+    address: v.optional(textSchema(200)),
+    id: v.optional(idSchema),
+    votes: v.optional(booleanSchema),
+    reachable: v.optional(booleanSchema),
   }),
   v.check((one) => one.address !== undefined || one.id !== undefined, 'needs an address or an id'),
 );
 
-const schema = v.strictObject({
+/** The fields are documented in docs/reference/recipe-scripts.md. */
+const statusLineSchema = v.strictObject({
   role: v.picklist(statusRoles, `must be one of ${statusRoles.join(', ')}`),
-  word: v.optional(text(30)),
-  version: v.optional(text(40)),
-  id: v.optional(id),
-  cluster: v.optional(id),
-  term: v.optional(integerFrom(0)),
-  index: v.optional(integerFrom(-1)),
-  leader: v.optional(v.pipe(v.string('must be a string; use `tostring` in jq'), text(200))),
-  members: v.optional(v.pipe(v.array(member, 'must be a list'), v.maxLength(64, 'must have at most 64 entries'))),
-  needed: v.optional(integerFrom(1)),
-  connected: v.optional(flag),
-  passedOver: v.optional(sentence),
-  needsFollowers: v.optional(integerFrom(0)),
-  needsCandidates: v.optional(integerFrom(1)),
-  failsafe: v.optional(flag),
-  outage: v.optional(sentence),
-  warning: v.optional(sentence),
-  repair: v.optional(text(80)),
+  word: v.optional(textSchema(30)),
+  version: v.optional(textSchema(40)),
+  id: v.optional(idSchema),
+  cluster: v.optional(idSchema),
+  term: v.optional(integerSchemaFrom(0)),
+  index: v.optional(integerSchemaFrom(-1)),
+  leader: v.optional(v.pipe(v.string('must be a string; use `tostring` in jq'), textSchema(200))),
+  members: v.optional(v.pipe(v.array(memberSchema, 'must be a list'), v.maxLength(64, 'must have at most 64 entries'))),
+  needed: v.optional(integerSchemaFrom(1)),
+  connected: v.optional(booleanSchema),
+  passedOver: v.optional(sentenceSchema),
+  needsFollowers: v.optional(integerSchemaFrom(0)),
+  needsCandidates: v.optional(integerSchemaFrom(1)),
+  failsafe: v.optional(booleanSchema),
+  outage: v.optional(sentenceSchema),
+  warning: v.optional(sentenceSchema),
+  repair: v.optional(textSchema(80)),
   facts: v.optional(
     v.pipe(
-      v.record(text(40), v.union([text(200), v.number(), v.boolean()], 'must be a string, a number, true or false')),
+      v.record(
+        textSchema(40),
+        v.union([textSchema(200), v.number(), v.boolean()], 'must be a string, a number, true or false'),
+      ),
       v.maxEntries(20, 'must have at most 20 entries'),
     ),
   ),
@@ -66,41 +70,47 @@ const schema = v.strictObject({
  * The status line of a database: the JSON object that the recipe's status script printed on one node. Its texts are
  * sanitised for display, and its sentences have no full stop.
  */
-export type StatusLine = v.InferOutput<typeof schema>;
+export type StatusLine = v.InferOutput<typeof statusLineSchema>;
 
 /** The names of all fields that a status line can have. */
-export const statusFieldNames: readonly string[] = Object.keys(schema.entries);
+export const statusFieldNames: readonly string[] = Object.keys(statusLineSchema.entries);
 
 /**
  * Parses the output of a status script: one JSON object, optionally preceded by other lines. Null and the empty string
  * count as missing values.
- * @returns the status, or a `problem` that continues "The status script…" and has no full stop. `isInvalid` means that
- *   the JSON object is not a valid status
  */
-export function parseStatusLine(
-  output: string,
-): { readonly status: StatusLine } | { readonly problem: string; readonly isInvalid?: true } {
+export function parseStatusLine(output: string):
+  | { readonly status: StatusLine }
+  | {
+      /** The rest of the sentence "The status script …", without a full stop. */
+      readonly problem: string;
+      readonly isInvalid?: true;
+    } {
   if (output.length > maxStatusChars) return { problem: 'printed more than 64 KiB' };
   // The object begins at the first line that starts with `{`.
-  const start = output.search(/^[ \t]*\{/m);
-  if (start < 0)
+  const objectStart = output.search(/^[ \t]*\{/m);
+  if (objectStart < 0)
     return {
       problem: output.trim() === '' ? 'printed nothing' : `printed no JSON object: ${sanitiseScriptText(output, 100)}`,
     };
+  const dropEmptyValue = (_key: string, fieldValue: unknown) =>
+    fieldValue === null || fieldValue === '' ? undefined : fieldValue;
   let value: unknown;
   try {
-    value = JSON.parse(output.slice(start), (_key, one: unknown) => (one === null || one === '' ? undefined : one));
+    value = JSON.parse(output.slice(objectStart), dropEmptyValue);
   } catch {
-    return { problem: `printed something other than one JSON object: ${sanitiseScriptText(output.slice(start), 100)}` };
+    return {
+      problem: `printed something other than one JSON object: ${sanitiseScriptText(output.slice(objectStart), 100)}`,
+    };
   }
-  const result = v.safeParse(schema, value, { abortEarly: true });
+  const result = v.safeParse(statusLineSchema, value, { abortEarly: true });
   return result.success
     ? { status: result.output }
     : { problem: `printed an invalid line: ${describeIssue(result.issues[0])}`, isInvalid: true };
 }
 
 /** For each kind of database, the fields of a status line that have no meaning. */
-const ignoredByKind = {
+const ignoredFieldsByKind = {
   majority: ['connected', 'needsFollowers', 'needsCandidates', 'failsafe'],
   leaderless: ['connected', 'needsFollowers', 'needsCandidates', 'failsafe', 'leader', 'passedOver'],
   primary: ['members', 'needed'],
@@ -111,7 +121,7 @@ export const listIgnoredFields = (
   { kind, leaderless }: Pick<FileDatabase, 'kind' | 'leaderless'>,
   status: StatusLine,
 ): readonly string[] =>
-  ignoredByKind[leaderless ? 'leaderless' : kind]
+  ignoredFieldsByKind[leaderless ? 'leaderless' : kind]
     .filter((field) => status[field] !== undefined)
     .map((field) => `"${field}"`);
 

@@ -21,8 +21,8 @@ export interface CaseCheck {
   readonly claimed: string;
   readonly happened: string;
   /**
-   * `warning`: a flaw that does not fail the case, e.g. the headline promised too little. `skipped`: another case tries
-   * the same, or a quick run leaves the check out.
+   * `warning`: a flaw that does not fail the case, e.g. the headline promised too little. `skipped`: another case makes
+   * the same check, or a quick test leaves it out.
    */
   readonly result: 'passed' | 'warning' | 'failed' | 'skipped';
   /** Lines for the recipe's author: the headline, and the output of scripts. */
@@ -51,23 +51,24 @@ export interface TestReport {
   readonly kept: readonly string[];
 }
 
-/** Returns the worst result among the checks, or `skipped` if there is none other. */
+/** Returns the worst result among the checks, or `skipped` if no check was carried out. */
 export function getWorstCheckResult(checks: readonly Pick<CaseCheck, 'result'>[]): CaseCheck['result'] {
-  const order = ['failed', 'warning', 'passed'] as const;
-  return order.find((one) => checks.some(({ result }) => result === one)) ?? 'skipped';
+  const worstFirst = ['failed', 'warning', 'passed'] as const;
+  return worstFirst.find((one) => checks.some(({ result }) => result === one)) ?? 'skipped';
 }
 
 /**
- * Returns the summary that is stored for this version of the recipe. Null if the run proves nothing: it had no failure,
- * but was cut short or covered only some cases.
+ * Returns the summary that is stored for this version of the recipe. Null if the test proves nothing: it had no
+ * failure, but was cut short or covered only some cases.
  */
 export function toStoredTestResult({ scope, passed, cases }: TestReport, endedAt: number): RecipeTestResult | null {
   const listTitles = (outcome: CaseResult['result']) =>
     cases.filter(({ result }) => result === outcome).map(({ title }) => title);
   const failed = listTitles('failed');
-  if (failed.length === 0 && !(passed && scope === 'full')) return null;
-  const runCount = cases.length - listTitles('not-run').length;
-  return { passed, scope, endedAt, cases: runCount, failed, warnings: listTitles('warning') };
+  const isConclusive = failed.length > 0 || (passed && scope === 'full');
+  if (!isConclusive) return null;
+  const endedCaseCount = cases.length - listTitles('not-run').length;
+  return { passed, scope, endedAt, cases: endedCaseCount, failed, warnings: listTitles('warning') };
 }
 
 /** Returns the seconds since a time, rounded to one decimal. */

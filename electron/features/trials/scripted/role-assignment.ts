@@ -22,18 +22,21 @@ export class RoleAssignment {
     this.#followers = followers.filter((node) => node !== this.#leader);
   }
 
-  /** Returns the nodes with a role. @throws LabError 'input/invalid' if the lab has no such node */
+  /**
+   * Returns the nodes that a selector (a role or a node's name) stands for.
+   * @throws LabError 'input/invalid' if the lab has no such node
+   */
   nodes(selector: NodeSelector): readonly string[] {
-    const nodes = this.#find(selector).flatMap((node) => node ?? []);
+    const nodes = this.#selectNodes(selector).flatMap((node) => node ?? []);
     if (nodes.length > 0) return nodes;
     throw new LabError('input/invalid', `The trouble needs the node "${selector}", which its lab does not have.`);
   }
 
-  /** The variables for a script, e.g. `follower` and `followerAddress`. They are empty if the lab has no such node. */
+  /** The variables for a script, e.g. `follower` and `followerAddress`. A variable is `''` if no node has that role. */
   get values(): Readonly<Record<string, string>> {
     return Object.fromEntries(
       (['leader', 'follower', 'other'] as const).flatMap((selector) => {
-        const [node = ''] = this.#find(selector);
+        const [node = ''] = this.#selectNodes(selector);
         const address = this.view.nodes.find(({ name }) => name === node)?.addresses[0]?.address ?? '';
         return [
           [selector, node],
@@ -53,10 +56,8 @@ export class RoleAssignment {
     );
   }
 
-  /**
-   * Returns the nodes with a role, with `undefined` for one that the lab lacks. Any other selector is a node's name.
-   */
-  #find(selector: NodeSelector): readonly (string | undefined)[] {
+  /** Returns the nodes that a selector stands for. A role for a single node gives `[undefined]` if no node has it. */
+  #selectNodes(selector: NodeSelector): readonly (string | undefined)[] {
     const listNames = (matches: (node: LabView['nodes'][number]) => boolean) =>
       this.view.nodes.filter(matches).map(({ name }) => name);
     if (selector === 'leader') return [this.#leader];
@@ -64,6 +65,7 @@ export class RoleAssignment {
     if (selector === 'other') return [this.#followers[1]];
     if (selector === 'followers') return this.#followers;
     if (selector === 'all') return listNames(({ auxiliary }) => auxiliary === undefined);
-    return listNames(({ name, entry }) => (selector === 'entry' ? entry === true : name === selector));
+    if (selector === 'entry') return listNames(({ entry }) => entry === true);
+    return listNames(({ name }) => name === selector);
   }
 }

@@ -4,19 +4,21 @@ import { groupIntoTasks } from '../tasks.ts';
 
 /**
  * Returns the checks that can verify a restored snapshot of a step's start. They are the checks of the preceding step
- * that still hold after a restart of all nodes. A preceding step that only has text or questions is skipped in favour
- * of the one before it.
- * @returns `all` such checks, and the `final` ones. The final checks belong to that step's last task (a group of
- *   commands with their checks), so no later command can have undone them
+ * that still hold after a restart of all nodes. Steps that only have text or questions are skipped.
  */
 export function listRestartSafeChecks(
   steps: readonly WalkthroughStep[],
-  step: number,
-): Readonly<Record<'all' | 'final', readonly WalkthroughCheck[]>> {
-  const earlierSteps = steps.slice(0, step).map(({ blocks }) => groupIntoTasks(blocks));
-  const tasks = earlierSteps.findLast(({ length }) => length > 0) ?? [];
-  const safeChecks = tasks.map(({ checks }) => checks.filter(survivesRestart));
-  return { all: safeChecks.flat(), final: safeChecks.at(-1) ?? [] };
+  stepIndex: number,
+): {
+  readonly all: readonly WalkthroughCheck[];
+  /** The checks that follow the preceding step's last group of commands, so that no command can have undone them. */
+  readonly final: readonly WalkthroughCheck[];
+} {
+  // A task is a group of commands with their checks.
+  const tasksOfEarlierSteps = steps.slice(0, stepIndex).map(({ blocks }) => groupIntoTasks(blocks));
+  const precedingTasks = tasksOfEarlierSteps.findLast((tasks) => tasks.length > 0) ?? [];
+  const safeChecksByTask = precedingTasks.map(({ checks }) => checks.filter(survivesRestart));
+  return { all: safeChecksByTask.flat(), final: safeChecksByTask.at(-1) ?? [] };
 }
 
 /**
@@ -26,12 +28,14 @@ export function listRestartSafeChecks(
  */
 function survivesRestart(check: WalkthroughCheck): boolean {
   const condition = parseCheckCondition(check.condition);
-  if (typeof condition === 'string' || condition.kind === 'command') return true;
-  const { path, compare, not } = condition;
-  const names = path.flatMap(({ name, where }) => [name, ...where.map(({ key }) => key)]);
-  // Only the absence of a warning survives.
-  if (names[0] === 'warnings') return not;
-  if (names[0] !== 'databases') return true;
-  if (names.slice(-2).join('.') === 'quorum.state') return compare?.operator === '=' && compare.value === 'quorum';
-  return !names.some((name) => ['leader', 'term', 'role'].includes(name));
+  const isParseError = typeof condition === 'string';
+  if (isParseError || condition.kind === 'command') return true;
+  const { path, compare, not: isNegated } = condition;
+  // The field names in the condition's path into the lab view, including those in its filters.
+  const fieldNames = path.flatMap(({ name, where }) => [name, ...where.map(({ key }) => key)]);
+  // A check for the absence of a warning survives, but not one for its presence.
+  if (fieldNames[0] === 'warnings') return isNegated;
+  if (fieldNames[0] !== 'databases') return true;
+  if (fieldNames.slice(-2).join('.') === 'quorum.state') return compare?.operator === '=' && compare.value === 'quorum';
+  return !fieldNames.some((name) => ['leader', 'term', 'role'].includes(name));
 }

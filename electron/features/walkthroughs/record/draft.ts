@@ -13,7 +13,8 @@ const maxTitleLength = 60;
 /** Matches commands that print a token. */
 const tokenCommandPattern = /\b(?:add|token|invite)\b/;
 
-/** A command of a draft. `save` is the variable that stores its output for a later command, or null. */
+/** A command of a draft. */
+/** The variable that stores the command's output for a later command, or null. */
 interface DraftCommand extends ShellHistoryEntry {
   readonly save: string | null;
 }
@@ -22,22 +23,24 @@ interface DraftCommand extends ShellHistoryEntry {
  * Builds the Markdown draft of a walkthrough from a recording of what the user did in a lab. Each command that changed
  * something becomes a step, with checks (conditions on the lab) for what changed. A command that changed nothing goes
  * into the step of the next command.
- * @param typed the commands that the user typed on nodes
+ * @param typedCommands the commands that the user typed on nodes
+ * @param minutes the duration that the front matter states
  */
 export function buildWalkthroughDraft(
   recording: LabRecording,
-  typed: readonly ShellHistoryEntry[],
+  typedCommands: readonly ShellHistoryEntry[],
   recipe: RecipeInfo | null,
   minutes: number,
 ): string {
-  const commands = maskSecrets([...typed, ...recording.inferredCommands].toSorted((a, b) => a.at - b.at));
+  const commands = maskSecrets([...typedCommands, ...recording.inferredCommands].toSorted((a, b) => a.at - b.at));
   const steps: string[] = [];
-  let blocks: string[] = [];
+  let pendingFences: string[] = [];
   for (const [index, command] of commands.entries()) {
-    blocks.push(formatFence(command));
+    pendingFences.push(formatFence(command));
     const nextCommand = commands[index + 1];
-    // Compare the state just before this command with the state just before the next one. "Just before" matters for a
-    // Quorate command: it is only detected by its effect, so the state at its own time already includes that effect.
+    // Compare the state just before this command with the state just before the next one. The state at a command's own
+    // time would be too late: Quorate's commands are inferred from their effects, so that state already includes the
+    // effect.
     const checks = proposeChecks(
       recording.getConditionsBefore(command.at),
       recording.getConditionsBefore(nextCommand?.at ?? Infinity),
@@ -47,13 +50,13 @@ export function buildWalkthroughDraft(
       [
         `## ${deriveTitle(command)}`,
         'Say here what happens, and why.',
-        ...blocks,
+        ...pendingFences,
         ...(checks.length === 0 ? [] : [checks.join('\n')]),
       ].join('\n\n'),
     );
-    blocks = [];
+    pendingFences = [];
   }
-  const frontMatter = serialiseYaml({ title: 'Draft', minutes, ...describeLabNeeds(recording.request, recipe) });
+  const frontMatter = serialiseYaml({ title: 'Draft', minutes, ...buildLabFrontMatter(recording.request, recipe) });
   return `---\n${frontMatter}---\n\nSay here in one sentence what one learns.\n\n${steps.join('\n\n')}\n`;
 }
 
@@ -61,7 +64,7 @@ export function buildWalkthroughDraft(
  * Returns the front matter keys that describe the lab: its recipe, size, and the settings that differ from their
  * defaults.
  */
-function describeLabNeeds(request: LabRequest | null, recipe: RecipeInfo | null): object {
+function buildLabFrontMatter(request: LabRequest | null, recipe: RecipeInfo | null): object {
   if (request === null) return {};
   const isDefault = ([key, value]: readonly [string, Setting]) =>
     recipe?.parameters.find((one) => one.key === key)?.default === value;
@@ -77,11 +80,14 @@ function describeLabNeeds(request: LabRequest | null, recipe: RecipeInfo | null)
 
 /** Formats a command as a code fence that names its node, or `quorate` for a command of Quorate itself. */
 function formatFence({ node, text, save }: DraftCommand): string {
-  const target = node === null ? 'quorate' : `${node}${save === null ? '' : ` save=${save}`}`;
-  // A fence must be longer than those in its text.
+  const isQuorateCommand = node === null;
+  const saveAttribute = save === null ? '' : ` save=${save}`;
+  const target = isQuorateCommand ? 'quorate' : `${node}${saveAttribute}`;
+  const introduction = isQuorateCommand ? '' : `On **${node}**:\n\n`;
+  // A fence has at least three backticks, and more than any run of backticks in the text.
   const longestBacktickRun = Math.max(2, ...[...text.matchAll(/`+/g)].map(([ticks]) => ticks.length));
   const fence = '`'.repeat(longestBacktickRun + 1);
-  return `${node === null ? '' : `On **${node}**:\n\n`}${fence}bash ${target}\n${text}\n${fence}`;
+  return `${introduction}${fence}bash ${target}\n${text}\n${fence}`;
 }
 
 function deriveTitle({ text }: ShellHistoryEntry): string {
@@ -90,8 +96,8 @@ function deriveTitle({ text }: ShellHistoryEntry): string {
 }
 
 /**
- * Replaces the secrets in commands. A token becomes a variable such as `$token`, and the command that printed the token
- * gets that variable as its `save`. A password becomes `$PASSWORD`.
+ * Replaces the secrets in commands. A token becomes a variable such as `$token`, which is also set as the
+ * `outputVariable` of the command that printed the token. A password becomes `$PASSWORD`.
  */
 function maskSecrets(commands: readonly ShellHistoryEntry[]): readonly DraftCommand[] {
   const masked = commands.map((command): DraftCommand => ({ ...command, save: null }));

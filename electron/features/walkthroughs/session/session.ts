@@ -13,7 +13,7 @@ import { StepSnapshots } from './step-snapshots.ts';
 import { listCommandBlocks } from '../tasks.ts';
 
 export interface SessionDeps extends StepCommandsDeps {
-  /** Stores the user's progress. */
+  /** Stores the learner's progress. */
   readonly saveProgress: (progress: WalkthroughProgress) => Promise<void>;
 }
 
@@ -23,8 +23,8 @@ export interface SessionStart {
   readonly walkthrough: Walkthrough;
   readonly shipped: boolean;
   /**
-   * The conditions of checks that run a command, and that the user has allowed to run. Null if none needs confirmation,
-   * because the file is shipped with Quorate.
+   * The conditions that run a command, and that the learner has allowed to run. Null for a shipped walkthrough, whose
+   * conditions need no approval.
    */
   readonly confirmed: readonly string[] | null;
   /** The stored progress to resume, or null to start at the first step. */
@@ -34,11 +34,12 @@ export interface SessionStart {
 /**
  * One open walkthrough in one lab. It tracks the current step, stores the progress, and publishes a view to its
  * watchers.
- * A step has commands, questions, and checks, which are conditions on the lab. Checks are only evaluated while the view
+ * A step has commands, questions and checks. A check is a condition on the lab, and is only evaluated while the view
  * has watchers. A step can use `find` variables such as `$leader`, which must be resolved to nodes before its checks
  * start.
- * The learner can *show* another step, which leaves the lab as it is, or *jump* to it, which also brings the lab to the
- * start of that step. To *solve* a step is to run its commands for the learner.
+ * To *show* a step leaves the lab as it is. To *jump* to a step also brings the lab to the start of that step. To
+ * *solve* a step is to run its commands for the learner. Jumping and solving are long *operations*, of which only one
+ * runs at a time.
  */
 export class WalkthroughSession {
   readonly nodes: StepNodes;
@@ -49,7 +50,7 @@ export class WalkthroughSession {
   readonly #doneStepIds: Set<string>;
   readonly #answers: QuestionAnswers;
   readonly #checks: StepChecks;
-  readonly #work = new SessionWork(() => this.#notify());
+  readonly #operations = new SessionWork(() => this.#notify());
   #problems: readonly ValidationProblem[] = [];
   #stepIndex: number;
   /** The index of the step that the last jump went to. The lab has the changes of all steps before it. */
@@ -64,19 +65,20 @@ export class WalkthroughSession {
   ) {
     const { progress, walkthrough, lab } = start;
     const { client } = deps;
-    // In the stored progress, `found` has the resolved `find` variables, `reached` the target of the last jump, and
-    // `step` and `stepIndex` the id and index of the current step.
+    // `found` is the stored result of resolving the `find` variables.
     this.nodes = new StepNodes({ client, lab }, walkthrough, progress?.found);
     const getPosition = () => ({ steps: this.walkthrough.steps, stepIndex: this.#stepIndex });
-    this.commands = new StepCommands(lab, deps, getPosition, () => this.#onCommand());
+    this.commands = new StepCommands(lab, deps, getPosition, () => this.#onCommandChanged());
     this.shell = this.commands.shell;
     this.snapshots = new StepSnapshots({ client, shell: this.shell }, () => this.walkthrough);
     this.#doneStepIds = new Set(progress?.done);
-    this.#lastJumpTarget = progress?.reached ?? 0;
+    const { reached: storedJumpTarget, step: storedStepId, at: storedStepIndex } = progress ?? {};
+    this.#lastJumpTarget = storedJumpTarget ?? 0;
     this.#answers = new QuestionAnswers(progress?.answers);
-    const mayRun = (condition: string) => start.confirmed === null || start.confirmed.includes(condition);
-    this.#checks = new StepChecks({ client, commands: this.commands, mayRun }, () => this.#onCheck());
-    this.#stepIndex = findStepIndex(walkthrough, progress?.step, progress?.at ?? 0);
+    const needsNoApproval = start.confirmed === null;
+    const mayRun = (condition: string) => needsNoApproval || start.confirmed.includes(condition);
+    this.#checks = new StepChecks({ client, commands: this.commands, mayRun }, () => this.#onCheckChanged());
+    this.#stepIndex = findStepIndex(walkthrough, storedStepId, storedStepIndex ?? 0);
   }
 
   get name(): string {
@@ -104,7 +106,8 @@ export class WalkthroughSession {
   /** Calls `onView` with the current view, and again after each change. Returns a function that unsubscribes. */
   watch(onView: (view: WalkthroughView) => void): () => void {
     this.#watchers.add(onView);
-    if (this.#watchers.size === 1) {
+    const isFirstWatcher = this.#watchers.size === 1;
+    if (isFirstWatcher) {
       this.#startChecks();
       void this.snapshots.refresh().then(
         () => this.#notify(),
@@ -123,6 +126,9 @@ export class WalkthroughSession {
   view(): WalkthroughView {
     const { name, lab, shipped } = this.start;
     const { step, commands, walkthrough } = this;
+    const nextNodeCommand = commands.current.find(
+      (command) => command.node !== null && !commands.states.isDone(command),
+    );
     return {
       lab,
       name,
@@ -131,24 +137,22 @@ export class WalkthroughSession {
       at: this.#stepIndex,
       step,
       steps: walkthrough.steps.map((listedStep, index) => this.#getStepProgress(listedStep, index)),
-      // The node of the first command that still has to run on a node.
-      firstNode:
-        commands.current.find((command) => command.node !== null && !commands.states.isDone(command))?.node ?? null,
+      firstNode: nextNodeCommand?.node ?? null,
       checks: this.#checks.views,
       commands: Object.fromEntries(commands.current.map((command) => [command.id, commands.view(command)])),
       answers: this.#answers.listForStep(step),
-      complete: this.#isComplete(),
+      complete: this.#isStepComplete(),
       missed: walkthrough.steps.flatMap((listedStep, index) => (this.#isMissed(listedStep, index) ? [index] : [])),
       waiting: this.nodes.hasUnresolvedVariables(this.#stepIndex),
       end: this.#hasEnded ? { learned: walkthrough.learned ?? [], next: findNextInCourse(name) } : null,
-      work: this.#work.current,
-      error: this.#work.error,
+      work: this.#operations.current,
+      error: this.#operations.error,
       problems: this.#problems,
     };
   }
 
   get isWorking(): boolean {
-    return this.#work.current !== null;
+    return this.#operations.current !== null;
   }
 
   get isWatched(): boolean {
@@ -170,14 +174,14 @@ export class WalkthroughSession {
   /** Moves to a step or to the final page. The step that the learner leaves counts as done if it is complete. */
   #switchTo(index: number, { hasEnded }: { readonly hasEnded: boolean }): void {
     const leavesStep = hasEnded || index !== this.#stepIndex;
-    if (leavesStep && this.#isComplete()) this.#doneStepIds.add(this.step.id);
-    if (this.#work.current?.kind === 'jump') {
+    if (leavesStep && this.#isStepComplete()) this.#doneStepIds.add(this.step.id);
+    if (this.#operations.current?.kind === 'jump') {
       this.#checks.forget();
       this.#lastJumpTarget = index;
     }
     this.#stepIndex = index;
     this.#hasEnded = hasEnded;
-    this.#work.forgetError();
+    this.#operations.forgetError();
     this.#saveProgress();
     this.#startChecks();
     this.#notify();
@@ -209,15 +213,15 @@ export class WalkthroughSession {
   async runOperation(kind: WalkthroughWork['kind'], operation: SessionOperation): Promise<void> {
     this.#nodeLookup?.abort();
     try {
-      await this.#work.run(kind, operation);
+      await this.#operations.run(kind, operation);
     } finally {
       // Resume the lookup of `find` variables, which does not run during an operation.
-      if (this.nodes.hasUnresolvedVariables(this.#stepIndex) && this.#work.error === null) this.#startChecks();
+      if (this.nodes.hasUnresolvedVariables(this.#stepIndex) && this.#operations.error === null) this.#startChecks();
     }
   }
 
   stopSolving(): void {
-    this.#work.stop();
+    this.#operations.stop();
   }
 
   /**
@@ -226,7 +230,6 @@ export class WalkthroughSession {
    */
   replace(walkthrough: Walkthrough | null, problems: readonly ValidationProblem[]): void {
     this.#problems = problems;
-    // `unresolvedWalkthrough` is the walkthrough as in its file, before its variables are resolved.
     if (walkthrough !== null && JSON.stringify(walkthrough) !== JSON.stringify(this.nodes.unresolvedWalkthrough)) {
       this.#stepIndex = findStepIndex(walkthrough, this.step.id, this.#stepIndex);
       this.nodes.unresolvedWalkthrough = walkthrough;
@@ -237,7 +240,7 @@ export class WalkthroughSession {
 
   close(): void {
     this.#watchers.clear();
-    this.#work.stop();
+    this.#operations.stop();
     this.commands.close();
     this.#stopChecks();
   }
@@ -249,7 +252,7 @@ export class WalkthroughSession {
   #startChecks(): void {
     this.#stopChecks();
     if (!this.isWatched || this.#hasEnded) return;
-    if (this.nodes.hasUnresolvedVariables(this.#stepIndex)) this.#findNodes();
+    if (this.nodes.hasUnresolvedVariables(this.#stepIndex)) this.#startNodeLookup();
     else this.#checks.start(this.step);
   }
 
@@ -257,16 +260,17 @@ export class WalkthroughSession {
    * Handles a change of a command's state. Once the step is complete and all its commands are done, the error of a
    * failed attempt to solve it is cleared.
    */
-  #onCommand(): void {
+  #onCommandChanged(): void {
     const { current, states } = this.commands;
-    if (this.#isComplete() && current.every((command) => states.isDone(command))) this.#work.forgetError('solve');
+    if (this.#isStepComplete() && current.every((command) => states.isDone(command)))
+      this.#operations.forgetError('solve');
     this.#notify();
   }
 
   /** Handles a change of a check's state. A complete step is stored as done, and a failure to solve it is cleared. */
-  #onCheck(): void {
-    if (this.#isComplete()) this.#work.forgetError('solve');
-    if (this.#isComplete() && !this.#doneStepIds.has(this.step.id)) {
+  #onCheckChanged(): void {
+    if (this.#isStepComplete()) this.#operations.forgetError('solve');
+    if (this.#isStepComplete() && !this.#doneStepIds.has(this.step.id)) {
       this.#doneStepIds.add(this.step.id);
       this.#saveProgress();
     }
@@ -274,15 +278,15 @@ export class WalkthroughSession {
   }
 
   /**
-   * Resolves the step's `find` variables in the background. It does nothing during an operation such as a deploy or
-   * restore, after which another node may be the leader, for example.
+   * Resolves the step's `find` variables in the background. It does nothing during an operation, which could change the
+   * result, e.g. by electing another leader.
    */
-  #findNodes(): void {
+  #startNodeLookup(): void {
     if (this.isWorking) return;
     this.#nodeLookup = new AbortController();
     const { signal } = this.#nodeLookup;
     this.waitUntilReady(signal).catch((thrown: unknown) => {
-      if (!signal.aborted) this.#work.fail(toWireError(thrown));
+      if (!signal.aborted) this.#operations.fail(toWireError(thrown));
     });
   }
 
@@ -291,10 +295,10 @@ export class WalkthroughSession {
     this.#checks.stop();
   }
 
-  #isComplete(): boolean {
+  #isStepComplete(): boolean {
     // No step is complete during a jump, which takes the lab through states that can satisfy a check by accident, e.g.
     // one without a majority.
-    if (this.#work.current?.kind === 'jump') return false;
+    if (this.#operations.current?.kind === 'jump') return false;
     return (
       this.#answers.areRight(this.step) &&
       !this.nodes.hasUnresolvedVariables(this.#stepIndex) &&
@@ -332,7 +336,7 @@ export class WalkthroughSession {
       ...(this.start.confirmed === null ? {} : { confirmed: [...this.start.confirmed] }),
     };
     this.deps.saveProgress(progress).catch((thrown: unknown) => {
-      this.#work.fail({
+      this.#operations.fail({
         code: 'internal',
         message: `Your progress could not be saved: ${toWireError(thrown).message}`,
       });

@@ -18,19 +18,19 @@ import {
   withUndoCommands,
 } from './action-helpers.ts';
 
-const requiredText = { type: 'text', max: 63, required: true, help: '' } as const;
+const requiredTextParameter = { type: 'text', max: 63, required: true, help: '' } as const;
 const parameters: readonly Parameter[] = [
-  { ...requiredText, key: 'pool', title: 'Storage pool', default: 'default' },
-  { ...requiredText, key: 'name', title: 'Name', default: 'web' },
+  { ...requiredTextParameter, key: 'pool', title: 'Storage pool', default: 'default' },
+  { ...requiredTextParameter, key: 'name', title: 'Name', default: 'web' },
 ];
 
 /**
- * Returns the actions that create and delete two custom volumes with the same name on two members. They show that
- * commands then need `--target`.
+ * Returns two actions. One creates a custom volume on each of two members, both with the same name, to show that
+ * commands then need `--target`. The other deletes them.
  */
 export function volumeActions(dialect: LxdDialect): readonly RecipeAction[] {
-  const volumeCommand = (peer: string, ...args: readonly string[]) =>
-    lxdClientCommand(dialect, peer, 'storage', 'volume', ...args);
+  const volumeCommand = (commandNode: string, ...args: readonly string[]) =>
+    lxdClientCommand(dialect, commandNode, 'storage', 'volume', ...args);
   return [
     {
       info: {
@@ -42,21 +42,26 @@ export function volumeActions(dialect: LxdDialect): readonly RecipeAction[] {
         parameters,
       },
       check: checkNameSetting,
-      plan: (lab) => {
-        const [peer, pool, name] = [chooseCommandNode(lab), readNameSetting(lab, 'pool'), readNameSetting(lab, 'name')];
-        const members = chooseTwoMembers(lab);
-        const isNameFree = checkNameIsFree(lab, 'custom volume', `${pool}/${name}`) === true;
-        const commandPerMember = (verb: string) =>
-          members.map((member) => volumeCommand(peer, verb, pool, name, '--target', member));
+      plan: (actionRequest) => {
+        const [commandNode, pool, name] = [
+          chooseCommandNode(actionRequest),
+          readNameSetting(actionRequest, 'pool'),
+          readNameSetting(actionRequest, 'name'),
+        ];
+        const members = chooseTwoMembers(actionRequest);
+        const isNameKnownToBeFree = checkNameIsFree(actionRequest, 'custom volume', `${pool}/${name}`) === true;
+        const listCommandsPerMember = (subcommand: string) =>
+          members.map((member) => volumeCommand(commandNode, subcommand, pool, name, '--target', member));
         return [
-          commandsStep('create', `Create ${name} on ${members.join(' and ')}`, [commandPerMember('create')], {
-            ...(isNameFree ? withUndoCommands(commandPerMember('delete')) : {}),
+          commandsStep('create', `Create ${name} on ${members.join(' and ')}`, [listCommandsPerMember('create')], {
+            // An undo must not delete a volume that may have existed before.
+            ...(isNameKnownToBeFree ? withUndoCommands(listCommandsPerMember('delete')) : {}),
           }),
-          commandsStep('list', 'List the volumes', [[volumeCommand(peer, 'list', pool)]]),
+          commandsStep('list', 'List the volumes', [[volumeCommand(commandNode, 'list', pool)]]),
           commandsStep('refused', `Try to show ${name} without a target`, [
-            [{ ...volumeCommand(peer, 'show', pool, name), expectsFailure: true as const }],
+            [{ ...volumeCommand(commandNode, 'show', pool, name), expectsFailure: true as const }],
           ]),
-          commandsStep('show', 'Show each volume', [commandPerMember('show')]),
+          commandsStep('show', 'Show each volume', [listCommandsPerMember('show')]),
         ];
       },
     },
@@ -70,26 +75,32 @@ export function volumeActions(dialect: LxdDialect): readonly RecipeAction[] {
         parameters,
         loses: 'Both volumes with their contents.',
       },
-      plan: (lab) => {
-        const [peer, pool, name] = [chooseCommandNode(lab), readNameSetting(lab, 'pool'), readNameSetting(lab, 'name')];
-        const knownHolders = findLxdEntity(lab, 'custom volume', `${pool}/${name}`)?.on.map(({ node }) =>
-          getMemberName(lab.view, node),
+      plan: (actionRequest) => {
+        const [commandNode, pool, name] = [
+          chooseCommandNode(actionRequest),
+          readNameSetting(actionRequest, 'pool'),
+          readNameSetting(actionRequest, 'name'),
+        ];
+        const observedMembersWithVolume = findLxdEntity(actionRequest, 'custom volume', `${pool}/${name}`)?.on.map(
+          ({ node }) => getMemberName(actionRequest.view, node),
         );
-        const holders = knownHolders ?? chooseTwoMembers(lab);
-        requireReachableMembers(lab, holders, 'A volume is deleted on each member that has it');
-        const commands = holders.map((member) => volumeCommand(peer, 'delete', pool, name, '--target', member));
+        const membersWithVolume = observedMembersWithVolume ?? chooseTwoMembers(actionRequest);
+        requireReachableMembers(actionRequest, membersWithVolume, 'A volume is deleted on each member that has it');
+        const commands = membersWithVolume.map((member) =>
+          volumeCommand(commandNode, 'delete', pool, name, '--target', member),
+        );
         return [
           commandsStep('delete', `Delete ${name} on both members`, [commands]),
-          commandsStep('list', 'List the volumes', [[volumeCommand(peer, 'list', pool)]]),
+          commandsStep('list', 'List the volumes', [[volumeCommand(commandNode, 'list', pool)]]),
         ];
       },
     },
   ];
 }
 
-function chooseTwoMembers(lab: ActionRequest): readonly string[] {
-  const unavailable = listUnavailableMembers(lab);
-  const members = listLxdMemberNames(lab)
+function chooseTwoMembers(actionRequest: ActionRequest): readonly string[] {
+  const unavailable = listUnavailableMembers(actionRequest);
+  const members = listLxdMemberNames(actionRequest)
     .filter((name) => !unavailable.includes(name))
     .slice(0, 2);
   if (members.length === 2) return members;

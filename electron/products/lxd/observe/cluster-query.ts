@@ -2,7 +2,10 @@ import { LabError } from '../../../../shared/errors.ts';
 import type { Millis, Observed } from '../../../../shared/model/observed.ts';
 import { nodeTimers } from '../../../lib/node-timers.ts';
 
-/** A cluster counts as idle, and is polled less often, after this time without an event, a change or a failure. */
+/**
+ * A cluster counts as idle, and is polled less often, after this time without a call of `pollNow`, a changed result or
+ * a failure.
+ */
 const idleAfterMs = 15_000;
 
 /** The timing of a polled query, in milliseconds. */
@@ -37,17 +40,17 @@ export interface ClusterQueryOptions<N, T> {
 export class ClusterQuery<N, T> {
   #value: T | null = null;
   #observedAt: Millis | null = null;
-  #responds = false;
-  #hasTried = false;
+  #isResponding = false;
+  #hasOutcome = false;
   #isPolling = false;
-  #isPollRequested = false;
+  #isFollowUpPollRequested = false;
   /** The nodes that have failed since the last response, in the order of their failures. */
   #failedNodes: readonly N[] = [];
   #lastResponder: N | null = null;
   #error: string | null = null;
   #lastActivityAt: Millis = 0;
   #stopTimer: () => void = () => {};
-  #closed = false;
+  #isClosed = false;
 
   constructor(private readonly options: ClusterQueryOptions<N, T>) {}
 
@@ -63,12 +66,12 @@ export class ClusterQuery<N, T> {
   }
 
   get observed(): Observed {
-    return { source: this.options.source, observedAt: this.#observedAt, answers: this.#responds };
+    return { source: this.options.source, observedAt: this.#observedAt, answers: this.#isResponding };
   }
 
   /** True once a query has succeeded or failed, or if there is no node to query. */
   get settled(): boolean {
-    return this.#hasTried || this.options.nodes().length === 0;
+    return this.#hasOutcome || this.options.nodes().length === 0;
   }
 
   /**
@@ -77,27 +80,27 @@ export class ClusterQuery<N, T> {
    */
   pollNow(): void {
     this.#lastActivityAt = this.options.now();
-    if (this.#isPolling) this.#isPollRequested = true;
+    if (this.#isPolling) this.#isFollowUpPollRequested = true;
     else void this.#poll();
   }
 
   close(): void {
-    this.#closed = true;
+    this.#isClosed = true;
     this.#stopTimer();
   }
 
   async #poll(): Promise<void> {
-    if (this.#closed || this.#isPolling) return;
+    if (this.#isClosed || this.#isPolling) return;
     this.#stopTimer();
     const { timing, now, query } = this.options;
-    const node = this.#nextNode();
+    const node = this.#chooseNode();
     // There is no node to query. Polling resumes with the next call of `pollNow`.
     if (node === undefined) {
       this.#recordOutcome({ responds: false });
       return;
     }
     this.#isPolling = true;
-    this.#isPollRequested = false;
+    this.#isFollowUpPollRequested = false;
     const hadFailures = this.#failedNodes.length > 0;
     let nextDelayMs = timing.intervalMs;
     try {
@@ -116,39 +119,39 @@ export class ClusterQuery<N, T> {
       this.#failedNodes = [...otherFailedNodes, node];
       this.#error = error.message;
       nextDelayMs = timing.retryDelayMs;
-      // A failure is normally reported at once. The exception is a first failure while another poll is already
-      // requested, because that poll may find a better node.
-      const shouldDeferReport = this.#isPollRequested && !hadFailures;
+      // A first failure is not reported yet if another poll follows at once, because that poll may get a response from
+      // another node.
+      const shouldDeferReport = this.#isFollowUpPollRequested && !hadFailures;
       if (!shouldDeferReport) this.#recordOutcome({ responds: false });
     } finally {
       this.#isPolling = false;
     }
-    if (this.#closed) return;
-    if (this.#isPollRequested) void this.#poll();
+    if (this.#isClosed) return;
+    if (this.#isFollowUpPollRequested) void this.#poll();
     else this.#stopTimer = nodeTimers.after(nextDelayMs, () => void this.#poll());
   }
 
   /**
    * Chooses the node to query, which is normally the best one. After a failure, the order is: the node that responded
-   * last, any other node that has not failed, and then the node that failed longest ago. All get their turn, because
-   * two members can hang while a third works.
+   * last unless it has failed, any other node that has not failed, and then the node that failed longest ago. This
+   * gives every node a turn, even if several hang.
    */
-  #nextNode(): N | undefined {
+  #chooseNode(): N | undefined {
     const candidates = this.options.nodes();
     if (this.#failedNodes.length === 0) return candidates[0];
-    const untried = candidates.filter((one) => !this.#failedNodes.includes(one));
+    const nodesWithoutFailure = candidates.filter((one) => !this.#failedNodes.includes(one));
     return (
-      untried.find((one) => one === this.#lastResponder) ??
-      untried[0] ??
+      nodesWithoutFailure.find((one) => one === this.#lastResponder) ??
+      nodesWithoutFailure[0] ??
       this.#failedNodes.find((one) => candidates.includes(one))
     );
   }
 
   /** Records the outcome of a poll, and calls `onChange` if the value or the reachability has changed. */
   #recordOutcome({ responds, hasValueChanged = false }: { responds: boolean; hasValueChanged?: boolean }): void {
-    const hasReachabilityChanged = responds !== this.#responds || !this.#hasTried;
-    this.#responds = responds;
-    this.#hasTried ||= this.options.nodes().length > 0;
-    if ((hasValueChanged || hasReachabilityChanged) && !this.#closed) this.options.onChange();
+    const hasReachabilityChanged = responds !== this.#isResponding || !this.#hasOutcome;
+    this.#isResponding = responds;
+    this.#hasOutcome ||= this.options.nodes().length > 0;
+    if ((hasValueChanged || hasReachabilityChanged) && !this.#isClosed) this.options.onChange();
   }
 }

@@ -14,7 +14,9 @@ export interface MemberEvidence extends MemberFileFacts {
   readonly otherSetting: string | null;
   /** Whether the member's API responds. */
   readonly serves: boolean;
-  /** The fingerprints of the member certificates that it trusts, or null while unknown. */
+  /**
+   * The fingerprints of the member certificates in this member's local copy of the trust store, or null while unknown.
+   */
   readonly trustedFingerprints: readonly string[] | null;
 }
 
@@ -42,13 +44,16 @@ export interface ClusterEvidence {
  * store. Open connections keep working, so the effect may only appear when a member restarts or fails.
  */
 export function listUntrustedNodes({ members, trustStore }: ClusterEvidence): readonly string[] {
-  // A member that is still starting has an outdated copy, which only counts if the trust store cannot be read.
+  // A member that does not serve yet has an outdated copy. That copy only counts if the trust store cannot be read.
   const localTrustLists = members
     .filter(({ serves }) => serves || trustStore === null)
     .map(({ trustedFingerprints }) => trustedFingerprints);
-  const lists = [trustStore, ...localTrustLists].filter((list) => list !== null);
+  const knownTrustLists = [trustStore, ...localTrustLists].filter((list) => list !== null);
   return members
-    .filter(({ certificate }) => certificate !== null && lists.some((list) => !list.includes(certificate.fingerprint)))
+    .filter(
+      ({ certificate }) =>
+        certificate !== null && knownTrustLists.some((list) => !list.includes(certificate.fingerprint)),
+    )
     .map(({ node }) => node);
 }
 
@@ -84,8 +89,8 @@ export const listNodesWithInvalidCertificate = ({ members, now }: ClusterEvidenc
 const clockSkewToleranceMs = 3600_000;
 
 /**
- * Returns the nodes whose certificates all members accept. Probes only run on these: on any other node they would fail
- * because of its certificates, and fill the logs.
+ * Returns the nodes whose certificates all members accept. Quorate only tests connections on these nodes. On any other
+ * node, a test would fail because of the certificates, and fill the logs.
  */
 export function listNodesWithAcceptedCertificates(evidence: ClusterEvidence, leader: string | null): readonly string[] {
   const suspects = [
@@ -110,8 +115,9 @@ export function findLoggedError(
   matches: (text: string) => boolean,
   ...nodes: readonly string[]
 ): Quote | null {
+  const searchesAllMembers = nodes.length === 0;
   const [line] = members
-    .filter(({ node }) => nodes.length === 0 || nodes.includes(node))
+    .filter(({ node }) => searchesAllMembers || nodes.includes(node))
     .flatMap(({ errors }) => errors.find(({ text }) => matches(text)) ?? [])
     .toSorted((a, b) => b.at - a.at);
   return line === undefined ? null : quoteLogLine(line);
@@ -122,13 +128,14 @@ export function findLoggedError(
  * member, a line about the member in the leader's log, and the newest error in the member's own log.
  */
 export function findErrorAboutMember(evidence: ClusterEvidence, node: string, leader: string | null): Quote | null {
-  const heartbeatReport = evidence.reports.find((report) => report.failedNode === node && report.node === leader);
-  if (heartbeatReport !== undefined) return { node: heartbeatReport.node, text: heartbeatReport.text };
+  const heartbeatWarning = evidence.reports.find((warning) => warning.failedNode === node && warning.node === leader);
+  if (heartbeatWarning !== undefined) return { node: heartbeatWarning.node, text: heartbeatWarning.text };
 
   const address = evidence.members.find((member) => member.node === node)?.address;
   const canSearchLeaderLog = address !== undefined && leader !== null && leader !== node;
   const loggedByLeader = canSearchLeaderLog
     ? findLoggedError(evidence, (line) => line.includes(address), leader)
     : null;
-  return loggedByLeader ?? findLoggedError(evidence, () => true, node);
+  const matchesAnyError = () => true;
+  return loggedByLeader ?? findLoggedError(evidence, matchesAnyError, node);
 }

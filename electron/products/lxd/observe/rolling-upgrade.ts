@@ -14,7 +14,7 @@ export interface RollingUpgrade {
 export interface RollingUpgradeFacts {
   /** Nodes whose daemon runs but serves no requests. */
   readonly notServing: readonly string[];
-  /** The rows of the table `nodes`, which has the versions of the members, or null while they are unknown. */
+  /** The rows of the cluster's SQL table `nodes`, which has the version of each member. Null while they are unknown. */
   readonly rows: readonly SqlResultRow[] | null;
   /** Returns the lab node that has this address, or null. */
   readonly nodeAt: (address: string) => string | null;
@@ -32,11 +32,12 @@ export function detectRollingUpgrade({ notServing, rows, nodeAt }: RollingUpgrad
   }));
   const newestSchema = Math.max(...members.map(({ schema }) => schema));
   const mostApiExtensions = Math.max(...members.map(({ apiExtensions }) => apiExtensions));
-  const behind = members
+  const outdatedNodes = members
     .filter(({ schema, apiExtensions }) => schema !== newestSchema || apiExtensions !== mostApiExtensions)
     .map(({ node }) => node);
-  const waiting = notServing.filter((node) => !behind.includes(node) && members.some((member) => member.node === node));
-  if (waiting.length === 0 || behind.length === 0) return null;
-  const sentence = `${formatList(waiting)} ${plural(waiting.length, 'waits', 'wait')} for the upgrade of ${formatList(behind)}`;
-  return { waitingNodes: waiting, outdatedNodes: behind, sentence };
+  const isMember = (node: string) => members.some((member) => member.node === node);
+  const waitingNodes = notServing.filter((node) => !outdatedNodes.includes(node) && isMember(node));
+  if (waitingNodes.length === 0 || outdatedNodes.length === 0) return null;
+  const sentence = `${formatList(waitingNodes)} ${plural(waitingNodes.length, 'waits', 'wait')} for the upgrade of ${formatList(outdatedNodes)}`;
+  return { waitingNodes: waitingNodes, outdatedNodes: outdatedNodes, sentence };
 }

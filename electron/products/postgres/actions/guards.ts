@@ -10,8 +10,8 @@ import { findReplica, respondsWithRole } from '../../../core/recipes/manual-prom
  * @throws LabError 'node/not-running' with field `node`
  */
 export function requireRunningActionNode(actionRequest: NodeActionRequest): string {
-  const { node } = actionRequest;
-  if (actionRequest.found.nodes.some((one) => one.node === node && one.state === 'running')) return node;
+  const { node, found: labOnEngine } = actionRequest;
+  if (labOnEngine.nodes.some((one) => one.node === node && one.state === 'running')) return node;
   throw new LabError('node/not-running', `${node} is not running.`, { field: 'node', fix: `Start ${node}.` });
 }
 
@@ -32,8 +32,8 @@ export function requireRespondingServer(actionRequest: ActionRequest, node: stri
 }
 
 /**
- * Refuses a blocked standby: one whose settings are lower than its primary's, so that it shuts down if it replays
- * anything more.
+ * Refuses a blocked standby. A standby is blocked if a setting such as `max_connections` is lower than on its primary,
+ * so that it would shut down if it replayed more WAL.
  * @throws LabError 'input/invalid' with field `node`
  */
 export function assertStandbyNotBlocked(replica: Replica | undefined): void {

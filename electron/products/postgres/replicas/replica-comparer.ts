@@ -19,37 +19,38 @@ export const postgresReplicaComparer = {
     const sourceState = await readWalState(operator, database, source);
     const isSurvivorReceiving =
       findReplica(database, source)?.leads === true && findReplica(database, survivor)?.sync?.connected === true;
-    return describeCommitLoss(
-      operator,
-      source,
-      sourceState,
-      await awaitWalCatchUp(operator, survivor, isSurvivorReceiving ? sourceState : null),
-    );
+    const stateToWaitFor = isSurvivorReceiving ? sourceState : null;
+    const survivorState = await awaitWalCatchUp(operator, survivor, stateToWaitFor);
+    return describeCommitLoss(operator, source, sourceState, survivorState);
   },
   scope: 'running nodes',
-  // Whether a node that cannot be compared certainly has no writes of its own. One without `PG_VERSION` has no data.
+  // Whether a node that cannot be compared certainly has no writes of its own.
   hasNoUniqueWrites: async (operator, _database, { node, kind }, primary) => {
     const readDataFile = (name: string) => tryReadNodeFile(operator, node, `${postgresDataFolder}/${name}`);
-    if ((await readDataFile('PG_VERSION')) === null) return true;
+    const hasNoData = (await readDataFile('PG_VERSION')) === null;
+    if (hasNoData) return true;
+    const isStandby = async () => typeof (await readDataFile('standby.signal')) === 'string';
+    const primaryTimeline = primary?.term;
     // A standby only has what a primary has sent it, and on timeline 1 there has only ever been one primary.
     const isDown = kind === 'gone' || kind === 'frozen';
-    return isDown && primary?.term === 1 && typeof (await readDataFile('standby.signal')) === 'string';
+    return isDown && primaryTimeline === 1 && (await isStandby());
   },
   findUnreplicatedData: findUnloggedLoss,
 } satisfies ReplicaComparer;
 
 /**
- * Waits up to 10 s until the standby on `node` has received the WAL up to the end of `primary`, and returns the
- * standby's WAL state. With null for `primary`, it does not wait.
+ * Waits up to 10 s until the standby on `node` has received all WAL of `targetState`, and returns the standby's WAL
+ * state.
+ * @param targetState the WAL state of the primary, or null to skip the wait
  */
 export async function awaitWalCatchUp(
   operator: Operator,
   node: string,
-  primary: WalState | null,
+  targetState: WalState | null,
 ): Promise<LiveWalState> {
   const standbyState = await queryWalState(operator, node);
-  if (primary?.end == null || standbyState.end >= primary.end) return standbyState;
-  const hasReceivedCommand = `psql -XAtc "SELECT pg_last_wal_receive_lsn() >= '${formatWalPosition(primary.end)}'"`;
+  if (targetState?.end == null || standbyState.end >= targetState.end) return standbyState;
+  const hasReceivedCommand = `psql -XAtc "SELECT pg_last_wal_receive_lsn() >= '${formatWalPosition(targetState.end)}'"`;
   await operator.attempt(
     on(node, 'timeout', '10', 'sh', '-c', `until [ "$(${hasReceivedCommand})" = t ]; do sleep 0.1; done`),
   );

@@ -20,7 +20,10 @@ export interface DiagramLayout extends BoxSize {
 export interface DiagramLinePath {
   /** The whole path, from the box `from` to the box `to`. */
   readonly points: readonly DiagramPoint[];
-  /** The path without the stretch of a bus (see `maxParallelLines`) that shorter lines already draw. */
+  /**
+   * The path without the part that shorter lines already draw. Lines overlap if they share a bus, which is one common
+   * line from which each branches off.
+   */
   readonly unsharedPoints: readonly DiagramPoint[];
   readonly label: DiagramRect;
 }
@@ -31,7 +34,7 @@ export interface LaidOutDiagram {
   readonly layout: DiagramLayout;
 }
 
-/** The input of a layout as plain data. Diagrams with equal plans have the same layout. */
+/** The input of a layout as plain data. Diagrams with equal inputs have the same layout. */
 export interface DiagramLayoutPlan {
   /** The connected boxes and their lines, as a graph for the layout engine ELK. */
   readonly graph: ElkNode;
@@ -47,8 +50,8 @@ export interface DiagramLayoutPlan {
  */
 const maxBoxesPerRow = 6;
 /**
- * If more lines than this leave a box, they share a bus: one common line from which each branches off. Side by side
- * they would look like a hatched area, and be slow to draw.
+ * If more lines than this leave a box, they share a bus. Side by side they would look like a hatched area, and be slow
+ * to draw.
  */
 const maxParallelLines = 6;
 const gap = 24;
@@ -56,9 +59,8 @@ const gap = 24;
 export const lineCornerRadius = 6;
 
 /**
- * ELK's options. With `semiInteractive`, ELK keeps the boxes in the order of their `elk.position`, so that a new box
- * does not make others swap places. ELK's option `considerModelOrder` would have the same effect, but its sorting takes
- * two thirds of the time with 150 boxes, and a larger share with more.
+ * ELK's options. `semiInteractive` keeps the boxes in the order of their `elk.position`, so that a new box does not
+ * make others swap places. `considerModelOrder` would do that too, but triples the layout time at 150 boxes.
  */
 const elkOptions = {
   'elk.algorithm': 'layered',
@@ -76,17 +78,17 @@ const elkOptions = {
 };
 
 /**
- * Prepares a diagram for ELK, which arranges boxes in layers along the direction of their lines. This is the first step
- * of a layout. ELK then runs, and {@link buildDiagramLayout} converts its result.
- * Lines are directed away from the uplinks (the boxes that lead out of OVN) or, in a network without an uplink, from
- * its first router. A box's depth is its distance from there, counted in lines.
+ * Prepares a diagram for ELK, which arranges boxes in layers along the direction of their lines.
+ * {@link buildDiagramLayout} converts ELK's result.
+ * Lines are directed away from the roots. The roots are the uplinks (the boxes that lead out of OVN), and the first box
+ * of each part of the network that has no uplink. A box's depth is the number of lines between the box and its root.
  */
 export function planDiagramLayout(diagram: NetworkDiagram): DiagramLayoutPlan {
   const { order, depths } = orderBoxes(diagram);
   const indexById = new Map(order.map(({ id }, index) => [id, index]));
   const getIndex = (id: string) => indexById.get(id) ?? 0;
   // A line points from the box with the lower rank to the box with the higher rank. Ranks compare by depth first, and
-  // then by position in `order`.
+  // then by position in `orderedBoxes`.
   const getRank = (id: string) => (depths.get(id) ?? 0) * order.length + getIndex(id);
   const edges = diagram.lines
     .map((line) => {
@@ -105,11 +107,12 @@ export function planDiagramLayout(diagram: NetworkDiagram): DiagramLayoutPlan {
   for (const { source } of edges) outDegrees.set(source, (outDegrees.get(source) ?? 0) + 1);
   // A box with many outgoing lines gets one ELK port. All those lines start at that port, which makes them a bus.
   const listBusPorts = (id: string) => ((outDegrees.get(id) ?? 0) > maxParallelLines ? [`bus of ${id}`] : []);
+  const hasCrowdedLayer = Math.max(0, ...layerSizes) > maxBoxesPerRow;
   const toSizedBox = (box: DiagramBox) => ({ id: box.id, ...measureDiagramBox(box) });
   return {
     graph: {
       id: 'network',
-      layoutOptions: { ...elkOptions, 'elk.direction': Math.max(0, ...layerSizes) > maxBoxesPerRow ? 'RIGHT' : 'DOWN' },
+      layoutOptions: { ...elkOptions, 'elk.direction': hasCrowdedLayer ? 'RIGHT' : 'DOWN' },
       children: order.map((box, index) => ({
         ...toSizedBox(box),
         ports: listBusPorts(box.id).map((id) => ({ id })),
@@ -129,8 +132,8 @@ export function planDiagramLayout(diagram: NetworkDiagram): DiagramLayoutPlan {
 }
 
 /**
- * Arranges the connected boxes in trees, by a breadth-first search from the uplinks. Returns `depths`, the distance of
- * each box from its root, and `order`, which lists each box followed by its subtree.
+ * Arranges the connected boxes in trees, by a breadth-first search from the uplinks. In `orderedBoxes`, each box is
+ * followed by its subtree.
  */
 function orderBoxes({ boxes, lines }: NetworkDiagram) {
   const neighbours = new Map<string, Set<string>>();
@@ -178,15 +181,12 @@ const toRect = (shape: Partial<DiagramRect> = {}): DiagramRect => ({
   height: shape.height ?? 0,
 });
 
-/**
- * Converts ELK's result into a layout, and adds the unconnected boxes.
- * @param arranged ELK's result for `plan.graph`
- */
-export function buildDiagramLayout(plan: DiagramLayoutPlan, arranged: ElkNode): DiagramLayout {
-  const reversedIds = new Set(plan.reversedLineIds);
-  const graph = toRect(arranged);
-  const unconnected = placeInColumns(plan.unconnectedBoxes, graph);
-  const edges = (arranged.edges ?? []).map(({ id, sections = [], labels = [] }) => {
+/** Converts ELK's result into a layout, and adds the unconnected boxes. */
+export function buildDiagramLayout(layoutInput: DiagramLayoutPlan, elkResult: ElkNode): DiagramLayout {
+  const reversedIds = new Set(layoutInput.reversedLineIds);
+  const graph = toRect(elkResult);
+  const unconnected = placeInColumns(layoutInput.unconnectedBoxes, graph);
+  const edges = (elkResult.edges ?? []).map(({ id, sections = [], labels = [] }) => {
     const points = sections
       .flatMap((section) => [section.startPoint, ...(section.bendPoints ?? []), section.endPoint])
       .map(toRoundedPoint);
@@ -205,7 +205,7 @@ export function buildDiagramLayout(plan: DiagramLayoutPlan, arranged: ElkNode): 
   return {
     width: Math.ceil(Math.max(graph.width, ...unconnected.map(([, { x, width }]) => x + width))),
     height: Math.ceil(Math.max(graph.height, ...unconnected.map(([, { y, height }]) => y + height))),
-    boxes: new Map([...(arranged.children ?? []).map((box) => [box.id, toRect(box)] as const), ...unconnected]),
+    boxes: new Map([...(elkResult.children ?? []).map((box) => [box.id, toRect(box)] as const), ...unconnected]),
     lines: new Map(lines),
   };
 }
@@ -213,8 +213,8 @@ export function buildDiagramLayout(plan: DiagramLayoutPlan, arranged: ElkNode): 
 /**
  * Finds the part of each line that no shorter line covers, so that no stretch is drawn twice.
  * The lines of a bus share their first point (at the box) and their second point (where they enter the bus). Each line
- * leaves the bus at its third point. The lines that run the same way along a bus are visited from the shortest to the
- * longest. Each line's own part starts where the previous line's corner begins.
+ * leaves the bus at its third point, with a rounded corner. Its unshared part starts where the corner of the next
+ * shorter line begins.
  * @returns the unshared points, keyed by the line's array of points. A line that is drawn whole has no entry
  */
 function findUnsharedParts(
@@ -223,24 +223,27 @@ function findUnsharedParts(
   const branches = lines.flatMap((points) => {
     const [start, busEntry, busExit] = points;
     if (start === undefined || busEntry === undefined || busExit === undefined) return [];
-    const [x, y] = [busExit.x - busEntry.x, busExit.y - busEntry.y];
-    const direction = { x: Math.sign(x), y: Math.sign(y) };
-    // The bus is horizontal or vertical, so one of `x` and `y` is 0, and their sum is the distance along the bus.
+    const [dx, dy] = [busExit.x - busEntry.x, busExit.y - busEntry.y];
+    const direction = { x: Math.sign(dx), y: Math.sign(dy) };
+    // The bus is horizontal or vertical, so one of `dx` and `dy` is 0.
     return {
       points,
       leaves: busExit,
       direction,
       bus: JSON.stringify([start, busEntry, direction]),
-      length: Math.abs(x + y),
+      length: Math.abs(dx + dy),
     };
   });
   // For each bus, the point up to which the shorter lines have drawn it.
-  const busEnds = new Map<string, DiagramPoint>();
+  const drawnEndByBus = new Map<string, DiagramPoint>();
   const unsharedParts = new Map<readonly DiagramPoint[], readonly DiagramPoint[]>();
   for (const { points, leaves: busExit, direction, bus } of branches.toSorted((a, b) => a.length - b.length)) {
-    const end = busEnds.get(bus);
-    if (end !== undefined) unsharedParts.set(points, [end, ...points.slice(2)]);
-    busEnds.set(bus, { x: busExit.x - direction.x * lineCornerRadius, y: busExit.y - direction.y * lineCornerRadius });
+    const drawnEnd = drawnEndByBus.get(bus);
+    if (drawnEnd !== undefined) unsharedParts.set(points, [drawnEnd, ...points.slice(2)]);
+    drawnEndByBus.set(bus, {
+      x: busExit.x - direction.x * lineCornerRadius,
+      y: busExit.y - direction.y * lineCornerRadius,
+    });
   }
   return unsharedParts;
 }
@@ -257,7 +260,8 @@ function placeInColumns(
   const canvasAspectRatio = 2.5;
   const minColumnHeight = 280;
   const maxHeight = Math.max(graph.height, Math.sqrt(area / canvasAspectRatio), minColumnHeight);
-  let x = graph.width === 0 ? 0 : Math.ceil(graph.width) + 2 * gap;
+  const isGraphEmpty = graph.width === 0;
+  let x = isGraphEmpty ? 0 : Math.ceil(graph.width) + 2 * gap;
   let [y, columnWidth] = [0, 0];
   return boxes.map(({ id, width, height }) => {
     const isColumnFull = y > 0 && y + height > maxHeight;

@@ -7,7 +7,7 @@ import type { FollowerProblem } from './leader-view.ts';
 import { noSpaceReason, type LoggedError } from '../ovsdb/server-log.ts';
 
 /** Matches the reasons that a server logs when its database file is corrupt. */
-const damagePattern = /error reading record|unexpected file format|cannot identify file type|parse error/;
+const corruptionPattern = /error reading record|unexpected file format|cannot identify file type|parse error/;
 
 /** The evidence about what may be wrong with one server of a Raft database. */
 export interface ServerProblems {
@@ -18,7 +18,6 @@ export interface ServerProblems {
   readonly answers: boolean;
   /** The status that the server itself reports, e.g. `failed`. */
   readonly status: string | null;
-  /** The problem that the leader reports about this server. */
   readonly problem: FollowerProblem | null;
   readonly error: LoggedError | null;
   readonly isDiskFull: boolean;
@@ -27,33 +26,35 @@ export interface ServerProblems {
 /**
  * Diagnoses why a Raft server cannot vote although it responds, or why it cannot start. Returns null if nothing is
  * wrong. The cases, in order:
- * - The server does not respond: only a logged failure to open its database is a diagnosis.
+ * - The server does not respond: it is only diagnosed if it has logged a failure to open its database.
  * - The server reports itself as `failed`: it cannot write.
- * - The leader reports no problem with this follower: only a full disk impairs it.
- * - The leader reports a problem: a disk error explains it, otherwise the follower is unreachable or behind.
+ * - The server is the leader, or there is no leader: it is not impaired.
+ * - The leader sees no problem with this follower: only a full disk impairs it.
+ * - The leader sees a problem: the cause is a disk error if there is one. Otherwise the follower is unreachable or
+ *   behind.
  */
-export function diagnoseRaftImpairment(problems: ServerProblems): Impairment | null {
-  const { node, database, leader, answers, status, problem, error, isDiskFull } = problems;
+export function diagnoseRaftImpairment(evidence: ServerProblems): Impairment | null {
+  const { node, database, leader, answers, status, problem, error, isDiskFull } = evidence;
   const { short } = database;
-  if (!answers) return error?.operation === 'open' ? cannotStart(problems, error) : null;
+  if (!answers) return error?.operation === 'open' ? buildStartImpairment(evidence, error) : null;
   const writeError = error?.operation === 'write' ? error : null;
   const isOutOfSpace = isDiskFull || writeError?.reason === noSpaceReason;
-  const cannotWrite = (adviceIfFull: Advice): Impairment => ({
+  const buildWriteImpairment = (adviceIfFull: Advice): Impairment => ({
     cause: 'cannot-write',
     message: `${node} cannot write to ${short}${isOutOfSpace ? ': disk full' : ''}`,
     ...(isOutOfSpace ? adviceIfFull : unknownCause()),
     ...(writeError === null ? {} : { quote: writeError.quote }),
   });
   if (status === 'failed')
-    return cannotWrite({
+    return buildWriteImpairment({
       fix: `Free disk space on ${node}, then restart the server there: \`${formatServerRestartCommand(database)}\``,
     });
   // A leader with a full disk keeps its role until a write fails, so it is not impaired yet (see `predictions.ts`).
   if (leader === null || leader === node) return null;
-  if (problem === null) return isDiskFull ? cannotWrite({ fix: `Free disk space on ${node}.` }) : null;
+  if (problem === null) return isDiskFull ? buildWriteImpairment({ fix: `Free disk space on ${node}.` }) : null;
   if (writeError !== null || isDiskFull)
-    return cannotWrite(adviseCompaction(`Free disk space on ${node}.`, node, database));
-  if (error?.operation === 'sync') return cannotSync(problems, error);
+    return buildWriteImpairment(adviseCompaction(`Free disk space on ${node}.`, node, database));
+  if (error?.operation === 'sync') return buildSyncImpairment(evidence, error);
   return problem === 'unreachable'
     ? {
         cause: 'unreachable',
@@ -68,10 +69,10 @@ export function diagnoseRaftImpairment(problems: ServerProblems): Impairment | n
 }
 
 /**
- * The impairment of a follower that could not sync its file. A follower only acknowledges entries once they are synced,
- * and only retries that with the next write (ovsdb/log.c).
+ * The impairment of a follower whose fsync has failed. A follower only acknowledges entries once they are synced, and
+ * only retries the fsync with the next write (ovsdb/log.c).
  */
-function cannotSync({ node, database }: ServerProblems, { quote }: LoggedError): Impairment {
+function buildSyncImpairment({ node, database }: ServerProblems, { quote }: LoggedError): Impairment {
   const command = formatServerRestartCommand(database);
   return {
     cause: 'cannot-write',
@@ -83,13 +84,13 @@ function cannotSync({ node, database }: ServerProblems, { quote }: LoggedError):
 }
 
 /**
- * The impairment of a server that cannot open its database. Replacing the node is only suggested if the file is gone or
- * damaged: a wrong permission or a lock leaves it intact.
+ * The impairment of a server that cannot open its database. Its `cause` is always `damaged`, but replacing the node is
+ * only advised if the file is missing or corrupt. A wrong permission or a lock leaves the file intact.
  */
-function cannotStart({ node, database }: ServerProblems, { reason, quote }: LoggedError): Impairment {
+function buildStartImpairment({ node, database }: ServerProblems, { reason, quote }: LoggedError): Impairment {
   const message = `${database.short} does not start on ${node}`;
   const isMissing = /open failed \(No such file/.test(reason);
-  if (!isMissing && !damagePattern.test(reason)) return { cause: 'damaged', message, ...unknownCause(), quote };
+  if (!isMissing && !corruptionPattern.test(reason)) return { cause: 'damaged', message, ...unknownCause(), quote };
   return {
     cause: 'damaged',
     message: `${message}, because its file is ${isMissing ? 'missing' : 'damaged'}`,
@@ -100,11 +101,11 @@ function cannotStart({ node, database }: ServerProblems, { reason, quote }: Logg
 }
 
 /**
- * Returns advice to repair a database file with a gap by compacting it. Entries that a server could not write are still
- * missing after space was freed, and a server does not open such a file:
- * `record 38 with index 32 skips past expected index 20`. But the running server has them in memory, and a compaction
- * writes them all to a new file.
- * @param firstStep a sentence that says what to do before that
+ * Returns advice to compact a database file that has a gap.
+ * Entries that a server could not write stay missing from its file, even after space is freed. At its next start, the
+ * server would reject that file: `record 38 with index 32 skips past expected index 20`. The running server still has
+ * the entries in memory, and a compaction writes them all to a new file.
+ * @param firstStep a sentence that says what to do before the compaction
  */
 export function adviseCompaction(firstStep: string, node: string, database: ObservedOvnDatabase): AdviceWithRemedy {
   const command = formatAppctlCommand(database, 'ovsdb-server/compact');

@@ -19,13 +19,16 @@ export interface ClusterNode {
 export interface ResourceInstance {
   /** The id of the resource, e.g. `ovndb_servers`. */
   readonly id: string;
-  /** The clone that it belongs to, e.g. `ovndb_servers-master`. Null if it is not part of a clone. */
+  /**
+   * The id of the clone (a resource that runs on several nodes) that the instance belongs to, e.g.
+   * `ovndb_servers-master`. Null if there is none.
+   */
   readonly clone: string | null;
   /** The resource agent, e.g. `ocf:ovn:ovndb-servers`. */
   readonly agent: string;
   /** The role as printed, e.g. `Promoted`, `Unpromoted`, `Started`, `Stopped`, `Promoting`. */
   readonly role: string;
-  /** The role that `target-role` limits it to, e.g. `Stopped` for a disabled resource. Empty if it is not limited. */
+  /** The resource's `target-role`, e.g. `Stopped` for a disabled resource. Empty if it is not set. */
   readonly targetRole: string;
   readonly nodes: readonly string[];
   readonly failed: boolean;
@@ -39,8 +42,8 @@ export interface ResourceFailureHistory {
   readonly resource: string;
   readonly failCount: number;
   /**
-   * Whether it has failed as often as its `migration-threshold` allows, so that it cannot run on this node until the
-   * failures are cleaned up.
+   * Whether the resource has failed as often as its `migration-threshold` allows. It then cannot run on this node until
+   * the failures are cleaned up.
    */
   readonly blocked: boolean;
   /** The time of the last failure, as printed. Null if it is not known. */
@@ -50,10 +53,10 @@ export interface ResourceFailureHistory {
 /** A failed action, e.g. `demote` of `ovndb_servers` on node-2: `not running`. */
 export interface FailedResourceAction {
   readonly node: string;
-  /** The key of the operation, e.g. `ovndb_servers_demote_0`. */
+  /** `RESOURCE_ACTION_INTERVAL`, e.g. `ovndb_servers_demote_0`. */
   readonly key: string;
   readonly task: string;
-  /** The number of the call on its node. */
+  /** The sequence number of the action on its node. */
   readonly call: string;
   /** What the action returned, e.g. `not running`, or why it returned nothing, e.g. `Timed Out`. */
   readonly result: string;
@@ -68,7 +71,10 @@ export const getFailedResourceId = ({ key, task }: FailedResourceAction): string
 
 /** The state of the cluster, as `crm_mon` reports it on one node. */
 export interface CrmMon {
-  /** A hash that changes with the state, and with the second in which the configuration was last changed. */
+  /**
+   * A hash of the output. It changes with the cluster's state, and with the time of the last configuration change,
+   * which is printed in whole seconds.
+   */
   readonly digest: string;
   /** The name of the designated controller, the node that makes the decisions. Null while there is none. */
   readonly dc: string | null;
@@ -90,7 +96,7 @@ export function parseCrmMon(text: string): CrmMon {
   const root = parsePacemakerXml(text, 'pacemaker-result');
   const summary = xmlChild(root, 'summary');
   const dc = xmlChild(summary, 'current_dc');
-  const attributes = new Map(
+  const attributesByNode = new Map(
     xmlChildren(xmlChild(root, 'node_attributes'), 'node').map((node) => [
       xmlAttribute(node, 'name'),
       Object.fromEntries(
@@ -112,35 +118,43 @@ export function parseCrmMon(text: string): CrmMon {
       online: isXmlAttributeTrue(node, 'online'),
       isDc: isXmlAttributeTrue(node, 'is_dc'),
       status: formatNodeStatus(node),
-      attributes: attributes.get(xmlAttribute(node, 'name')) ?? {},
+      attributes: attributesByNode.get(xmlAttribute(node, 'name')) ?? {},
     })),
     instances: xmlDescendants(xmlChild(root, 'resources'), 'resource').map(readInstance),
     history: xmlChildren(xmlChild(root, 'node_history'), 'node').flatMap((node) =>
-      xmlChildren(node, 'resource_history').map((one) => {
-        const failCount = parseScore(xmlAttribute(one, 'fail-count')) || 0;
-        const threshold = parseScore(xmlAttribute(one, 'migration-threshold')) || infinity;
-        return {
-          node: xmlAttribute(node, 'name'),
-          resource: xmlAttribute(one, 'id'),
-          failCount,
-          blocked: failCount >= threshold,
-          lastFailure: xmlAttribute(one, 'last-failure') || null,
-        };
-      }),
+      xmlChildren(node, 'resource_history').map((resource) => readFailureHistory(node, resource)),
     ),
-    failures: xmlChildren(xmlChild(root, 'failures'), 'failure').map((one) => ({
-      node: xmlAttribute(one, 'node'),
-      key: xmlAttribute(one, 'op_key'),
-      task: xmlAttribute(one, 'task'),
-      call: xmlAttribute(one, 'call'),
-      result: xmlAttribute(one, xmlAttribute(one, 'status') === 'complete' ? 'exitstatus' : 'status'),
-      reason: xmlAttribute(one, 'exitreason'),
-      at: xmlAttribute(one, 'last-rc-change'),
-    })),
+    failures: xmlChildren(xmlChild(root, 'failures'), 'failure').map(readFailedAction),
   };
 }
 
-/** The value of INFINITY in Pacemaker. It is also the fail count of an action that must not be tried again. */
+function readFailureHistory(node: Element, resource: Element): ResourceFailureHistory {
+  const failCount = parseScore(xmlAttribute(resource, 'fail-count')) || 0;
+  // A threshold that is missing or 0 means that there is no limit.
+  const threshold = parseScore(xmlAttribute(resource, 'migration-threshold')) || infinity;
+  return {
+    node: xmlAttribute(node, 'name'),
+    resource: xmlAttribute(resource, 'id'),
+    failCount,
+    blocked: failCount >= threshold,
+    lastFailure: xmlAttribute(resource, 'last-failure') || null,
+  };
+}
+
+function readFailedAction(failure: Element): FailedResourceAction {
+  const hasReturned = xmlAttribute(failure, 'status') === 'complete';
+  return {
+    node: xmlAttribute(failure, 'node'),
+    key: xmlAttribute(failure, 'op_key'),
+    task: xmlAttribute(failure, 'task'),
+    call: xmlAttribute(failure, 'call'),
+    result: xmlAttribute(failure, hasReturned ? 'exitstatus' : 'status'),
+    reason: xmlAttribute(failure, 'exitreason'),
+    at: xmlAttribute(failure, 'last-rc-change'),
+  };
+}
+
+/** The value of INFINITY in Pacemaker's scores and counts. */
 const infinity = 1_000_000;
 
 const parseScore = (text: string): number => (text === 'INFINITY' ? infinity : Number(text));
