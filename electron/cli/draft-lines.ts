@@ -3,20 +3,20 @@ import { readProcessStat } from '../lib/process-stat.ts';
 
 /**
  * The xterm control sequences DECSC and DECRC, which mark the start of a draft and return to it. A draft is a block of
- * provisional lines that a terminal shows until a command's result is complete. Moving the cursor up by a row count
- * instead would miss the rows that the user adds by pressing Enter.
+ * provisional lines that a terminal shows until a command's result is complete. Moving the cursor up by the draft's
+ * height would not work, because the user can add rows by pressing Enter.
  */
 const [saveCursor, restoreCursor] = ['\x1b7', '\x1b8'];
 
 /**
- * Erases the cursor's row, and then the rest of the screen. These are separate steps, because some terminals copy a
- * screen that is erased at once to their scrollback.
+ * Erases the cursor's row, and then the rest of the screen. Erasing both at once would make some terminals copy the
+ * screen to their scrollback.
  */
 const eraseBelow = '\r\x1b[2K\x1b[C\x1b[J\r';
 
 /**
- * The number of free rows below the draft. The saved cursor does not move when the screen scrolls, so pressing Enter
- * must not scroll it.
+ * The number of free rows below the draft, so that pressing Enter does not scroll the screen. Scrolling would move the
+ * draft away from the saved cursor.
  */
 const spareRows = 3;
 
@@ -66,7 +66,7 @@ export function createDraftWriter(stdout: NodeJS.WriteStream): (lines: readonly 
   return (lines) => {
     // A terminal without a size reports 0.
     const [height, width] = [stdout.rows || 24, stdout.columns || 80];
-    // A window that has become narrower rewraps the rows, so the saved cursor is no longer at the start of the draft.
+    // A window that has become narrower than the draft rewraps its rows, so the saved cursor is no longer at its start.
     if (width < (draftWidths.get(stdout) ?? 0)) abandonedTerminals.add(stdout);
     if (!canShowDrafts(stdout)) return;
     // Splits a line into rows as wide as the terminal.
@@ -79,9 +79,9 @@ export function createDraftWriter(stdout: NodeJS.WriteStream): (lines: readonly 
     const eraseSequence = hadDraft ? `${restoreCursor}${eraseBelow}` : '';
     if (rows.length > 0) draftWidths.set(stdout, Math.max(...rows.map(({ length }) => length)));
     if (!process.listeners('SIGTSTP').includes(onSuspend)) process.on('SIGTSTP', onSuspend);
-    // Scroll to make space, move back up (`ESC [ n A`), save the cursor, and print the rows.
-    const drawSequence =
-      rows.length > 0 ? `${'\n'.repeat(reservedRows)}\x1b[${reservedRows}A${saveCursor}${rows.join('\n')}\n` : '';
+    // Scroll to make space, and move the cursor back up (`ESC [ n A`).
+    const reserveSequence = `${'\n'.repeat(reservedRows)}\x1b[${reservedRows}A`;
+    const drawSequence = rows.length > 0 ? `${reserveSequence}${saveCursor}${rows.join('\n')}\n` : '';
     stdout.write(Buffer.from(`${eraseSequence}${drawSequence}`));
   };
 }

@@ -6,28 +6,28 @@ import { toBase64 } from '../lib/base64.ts';
 import { listPickedNames, type PickedEntry } from '../lib/picked-files.ts';
 
 /**
- * Whether a lab of this recipe may be able to load data. The recipe is undefined while the page loads, or if it is a
- * recipe folder that was not added. The result is then true, and the backend decides.
+ * Whether a lab of this recipe may be able to load data. Also true if the recipe is unknown, which leaves the decision
+ * to the backend. It is unknown while the page loads, or if it is a recipe folder that was not added to the app.
  */
 export const mayLoadData = (recipe: Pick<RecipeCard, 'loadsData'> | undefined): boolean =>
   recipe === undefined || recipe.loadsData === true;
 
 /**
  * Whether a file dropped on a lab is treated as data to load: any file but YAML or JSON. If the recipe cannot load
- * data, only `.db` files count, so that the user is told why they cannot be loaded.
+ * data, a `.db` file still counts, so that the user gets an explanation; other files do not.
  */
 export const isDataFile = ({ name }: Pick<File, 'name'>, recipe: Pick<RecipeCard, 'loadsData'> | undefined): boolean =>
   mayLoadData(recipe) ? !/\.(?:ya?ml|json)$/i.test(name) : /\.db$/i.test(name);
 
 /**
  * Groups dropped files into one data source per top-level file or folder. A drop is unordered, so the sources are
- * sorted by name.
+ * sorted by name. The entry of a folder has no `file`.
  */
-export function buildDataSources(picked: readonly PickedEntry[]): readonly DataSource[] {
-  const names = listPickedNames(picked).toSorted((a, b) => a.localeCompare(b, 'en', { numeric: true }));
-  return names.map((name) => ({
+export function buildDataSources(droppedEntries: readonly PickedEntry[]): readonly DataSource[] {
+  const topLevelNames = listPickedNames(droppedEntries).toSorted((a, b) => a.localeCompare(b, 'en', { numeric: true }));
+  return topLevelNames.map((name) => ({
     name,
-    entries: picked
+    entries: droppedEntries
       .filter(({ path }) => path === name || path.startsWith(`${name}/`))
       .map(({ path, file }) => ({
         path: path.slice(name.length),

@@ -5,45 +5,43 @@
   interface Props {
     /** `x` is between two columns, `y` between two rows. */
     axis: 'x' | 'y';
-    name: string;
-    /**
-     * The size in CSS pixels of the panel being resized: the one after the splitter or, with `before`, the one before
-     * it.
-     */
+    label: string;
+    /** The size of the resized panel, in CSS pixels. */
     size: number;
-    before?: boolean;
+    /** By default, the splitter resizes the panel after it: on its right, or below it. */
+    resizesPanelBefore?: boolean;
     min: number;
     max: number;
     /** Receives the new size, or null to reset it to the default. */
-    onSize: (size: number | null) => void;
+    onResize: (size: number | null) => void;
   }
-  let { axis, name, size, before = false, min, max, onSize }: Props = $props();
+  let { axis, label, size, resizesPanelBefore = false, min, max, onResize }: Props = $props();
 
   const keyStepPx = 16;
   const primaryMouseButton = 0;
   /** The pointer's position and the panel's size when the drag began. Null while nothing is dragged. */
-  let dragStart: { at: number; size: number } | null = null;
+  let dragStart: { position: number; size: number } | null = null;
   const clamp = (value: number): number => Math.round(Math.max(min, Math.min(max, value)));
   const getPosition = (event: PointerEvent): number => (axis === 'x' ? event.clientX : event.clientY);
 
   function onpointerdown(event: PointerEvent): void {
     if (event.button !== primaryMouseButton) return;
     (event.currentTarget as HTMLElement).setPointerCapture(event.pointerId);
-    dragStart = { at: getPosition(event), size };
+    dragStart = { position: getPosition(event), size };
     event.preventDefault();
   }
   function onpointermove(event: PointerEvent): void {
     if (dragStart === null) return;
-    const distance = getPosition(event) - dragStart.at;
-    onSize(clamp(dragStart.size + (before ? distance : -distance)));
+    const distance = getPosition(event) - dragStart.position;
+    onResize(clamp(dragStart.size + (resizesPanelBefore ? distance : -distance)));
   }
   function onkeydown(event: KeyboardEvent): void {
-    const keys = axis === 'x' ? ['ArrowLeft', 'ArrowRight'] : ['ArrowUp', 'ArrowDown'];
-    const [growKey, shrinkKey] = before ? keys.toReversed() : keys;
+    const arrowKeys = axis === 'x' ? ['ArrowLeft', 'ArrowRight'] : ['ArrowUp', 'ArrowDown'];
+    const [growKey, shrinkKey] = resizesPanelBefore ? arrowKeys.toReversed() : arrowKeys;
     const shortcut = findShortcut('splitter', event);
-    if (shortcut === 'move' && event.key === growKey) onSize(clamp(size + keyStepPx));
-    else if (shortcut === 'move' && event.key === shrinkKey) onSize(clamp(size - keyStepPx));
-    else if (shortcut === 'reset') onSize(null);
+    if (shortcut === 'move' && event.key === growKey) onResize(clamp(size + keyStepPx));
+    else if (shortcut === 'move' && event.key === shrinkKey) onResize(clamp(size - keyStepPx));
+    else if (shortcut === 'reset') onResize(null);
     else return;
     event.preventDefault();
   }
@@ -54,7 +52,7 @@
   class="splitter {axis}"
   role="separator"
   tabindex="0"
-  aria-label={name}
+  aria-label={label}
   aria-orientation={axis === 'x' ? 'vertical' : 'horizontal'}
   aria-valuenow={size}
   aria-valuemin={min}
@@ -64,7 +62,7 @@
   {onpointermove}
   onpointerup={() => (dragStart = null)}
   onpointercancel={() => (dragStart = null)}
-  ondblclick={() => onSize(null)}
+  ondblclick={() => onResize(null)}
   {onkeydown}
 ></div>
 

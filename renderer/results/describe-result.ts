@@ -26,20 +26,22 @@ export interface ResultDescription extends ResultOutcome {
   readonly lead?: string | undefined;
   readonly figures: readonly ResultFigure[];
   /**
-   * Results with the same `key` are runs of the same test, and `traits` can tell them apart. Null if not comparable.
+   * Results with the same `key` are runs of the same test. `variations` are the details in which such runs can differ.
+   * Null if the result is not comparable with others.
    */
   readonly test: { readonly key: string; readonly traits: readonly string[] } | null;
 }
 
 function describeFigures<K extends ResultKind>({ kind, figures, stop }: ResultWithFigures<K>): ResultDescription {
   const formatter: ResultKindFormatter<ResultFigures<K>> = formatters[kind];
-  const test = formatter.identifyTest?.(figures) ?? null;
+  const hasEndedEarly = stop !== undefined;
+  const testIdentity = formatter.identifyTest?.(figures) ?? null;
   return {
-    ...formatter.getOutcome(figures, stop !== undefined),
+    ...formatter.getOutcome(figures, hasEndedEarly),
     subject: formatter.getSubject(figures),
-    lead: formatter.getLead?.(figures, stop !== undefined),
+    lead: formatter.getLead?.(figures, hasEndedEarly),
     figures: formatter.listFigures(figures),
-    test,
+    test: testIdentity,
   };
 }
 
@@ -49,15 +51,15 @@ function describeFigures<K extends ResultKind>({ kind, figures, stop }: ResultWi
  */
 export function describeResult(result: ResultEntry): ResultDescription {
   if (result.figures === null) {
-    // `stop` says how the run ended early.
-    const { how, title } = result.stop;
-    const mark = how === 'cancelled' ? 'stopped' : 'warn';
-    const subject = result.kind === 'proof' ? '' : title;
+    const { how: earlyEnd, title: runTitle } = result.stop;
+    const mark = earlyEnd === 'cancelled' ? 'stopped' : 'warn';
+    const subject = result.kind === 'proof' ? '' : runTitle;
     const [singularKindName] = words.kinds[result.kind];
-    return { mark, title: words.stop.title(singularKindName, how), subject, figures: [], test: null };
+    return { mark, title: words.stop.title(singularKindName, earlyEnd), subject, figures: [], test: null };
   }
   const description = describeFigures(result);
-  if (result.stop === undefined) return description;
+  const hasEndedEarly = result.stop !== undefined;
+  if (!hasEndedEarly) return description;
   const title = `${description.title}, ${words.stop.short[result.stop.how]}`;
   return { ...description, title, mark: description.mark === 'danger' ? 'danger' : 'warn' };
 }
@@ -78,10 +80,11 @@ export function listEarlierRuns(
     .slice(0, maxCount);
 }
 
-/** Lists what distinguishes each of these results: its lab and its traits, except those that all of them share. */
+/** Lists what distinguishes each of these results: its lab and its variations, except those that all results share. */
 export function listDistinguishingTraits(results: readonly ResultEntry[]): readonly (readonly string[])[] {
-  const traitLists = results.map((result) => [
+  const detailsPerResult = results.map((result) => [
     ...new Set([result.lab, ...(describeResult(result).test?.traits ?? [])]),
   ]);
-  return traitLists.map((traits) => traits.filter((trait) => !traitLists.every((other) => other.includes(trait))));
+  const isSharedByAll = (detail: string) => detailsPerResult.every((details) => details.includes(detail));
+  return detailsPerResult.map((details) => details.filter((detail) => !isSharedByAll(detail)));
 }

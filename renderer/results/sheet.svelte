@@ -19,31 +19,31 @@
     /** A title that replaces the row's outcome. */
     title?: string | undefined;
     /** The sentences below the title. */
-    lead: string;
+    summary: string;
     figures: readonly ResultFigure[];
     actions: Snippet;
     children: Snippet;
   }
-  let { row, title, lead, figures, actions, children }: Props = $props();
+  let { row, title, summary, figures, actions, children }: Props = $props();
 
-  const id = $props.id();
-  // A time of 0 means that the time is unknown.
-  const time = $derived(row.at === 0 ? '' : formatTimeWithDay(row.at, secondsClock.now));
-  const about = $derived([row.subject, row.labText, time]);
+  const titleId = $props.id();
+  const isTimeKnown = $derived(row.at !== 0);
+  const time = $derived(isTimeKnown ? formatTimeWithDay(row.at, secondsClock.now) : '');
+  const headerParts = $derived([row.subject, row.labText, time]);
   const singularKindName = $derived(words.kinds[row.kind][0]);
 </script>
 
 <!-- Focusable, so that it can be scrolled with the keyboard. -->
 <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-<article tabindex="0" aria-labelledby={id}>
+<article tabindex="0" aria-labelledby={titleId}>
   <div class="head">
     <span class="kind t12"><Icon icon={resultKindIcons[row.kind]} size={14} />{singularKindName}</span>
-    <span class="sub grow"><Unbroken text={about.filter((part) => part !== '').join(' · ')} /></span>
+    <span class="sub grow"><Unbroken text={headerParts.filter((part) => part !== '').join(' · ')} /></span>
     <div class="row">{@render actions()}</div>
   </div>
   <div>
-    <h1 {id}><Unbroken text={title ?? row.title} /></h1>
-    <p class="lead sub"><RichText text={lead} /></p>
+    <h1 id={titleId}><Unbroken text={title ?? row.title} /></h1>
+    <p class="lead sub"><RichText text={summary} /></p>
   </div>
   {#if figures.length > 0}
     <dl>

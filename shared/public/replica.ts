@@ -2,9 +2,13 @@ import type { Advice } from './advice.ts';
 import type { Observed } from './common.ts';
 
 /**
- * The state of a replica, as its icon shows it. `active`: leads a database without votes. `none`: the node responds but
- * has no replica. `gone`: its node has stopped. `stopped`: its node is running, but the server is not. `frozen`: its
- * node is paused. `unknown`: it did not respond in time.
+ * The state of a replica, as its icon shows it. Besides the roles:
+ * - `active`: it leads a database without votes.
+ * - `frozen`: its node is paused.
+ * - `unknown`: its server did not respond in time.
+ * - `gone`: its node has stopped.
+ * - `stopped`: its node is running, but its server is not.
+ * - `none`: the node responds, but has no replica.
  */
 export type ReplicaKind =
   | 'leader'
@@ -49,7 +53,7 @@ export interface Replica extends Observed {
   readonly term: number | null;
   /** Index of the last applied log entry. */
   readonly index: number | null;
-  /** The leader according to this node. Null if it names none, or is not known. */
+  /** The leader according to this node. Null if the node names none, or if its response is unknown. */
   readonly leader: string | null;
   /** Node it voted for in this term. */
   readonly vote: string | null;
@@ -58,8 +62,8 @@ export interface Replica extends Observed {
   /** Id of the cluster that it belongs to, as printed. */
   readonly clusterId: string | null;
   /**
-   * The engine has disconnected the node from the network of this address, so no peer can reach it, even if
-   * nobody has noticed yet.
+   * Set if the engine has disconnected the node from the network of the replica's `address`. No peer can then reach the
+   * replica, even if none has noticed yet.
    */
   readonly cut?: true;
   /**
@@ -72,7 +76,7 @@ export interface Replica extends Observed {
   /** The other running nodes whose clients can reach it. Missing if no cut link keeps any client away. */
   readonly reachedBy?: readonly string[];
   /**
-   * Set if it is one of several active replicas, but acknowledges no write, because too few backups confirm its
+   * Set if it is one of several active replicas, but cannot acknowledge writes because too few backups confirm its
    * commits.
    */
   readonly commitsWait?: true;
@@ -82,8 +86,8 @@ export interface Replica extends Observed {
    */
   readonly impaired?: Impairment;
   /**
-   * Why clients cannot use this server, without a full stop. It still votes or replicates, but writes fail while it
-   * leads.
+   * Why clients cannot use this server, without a full stop. The server still votes or replicates, but writes fail
+   * while it leads.
    */
   readonly refusesClients?: string;
   /**
@@ -102,7 +106,7 @@ export interface Replica extends Observed {
   /** Ids of the servers that it has a working connection to. Missing if it does not report them. */
   readonly peers?: readonly string[];
   readonly servers: readonly KnownServer[];
-  /** What else the status script of a recipe folder reports, for the side panel. */
+  /** Further values that the status script of a recipe folder reports. The app shows them in the side panel. */
   readonly facts?: readonly {
     /** E.g. `Revision`. */
     readonly label: string;
@@ -114,9 +118,12 @@ export interface Replica extends Observed {
 }
 
 /**
- * Why a server that responds cannot vote. `unreachable`: the leader gets no messages from it. `behind`: its replica
- * does not keep up. `cannot-write`: e.g. its disk is full. `offline`, `blocked`: reported by the product. `damaged`:
- * its server cannot start.
+ * Why a server that responds cannot vote. The causes are:
+ * - `unreachable`: the leader gets no messages from it.
+ * - `behind`: its replica does not keep up.
+ * - `cannot-write`: e.g. its disk is full.
+ * - `offline`, `blocked`: the product reports this state.
+ * - `damaged`: it cannot start.
  */
 export interface Impairment extends Advice {
   /** The kind of the problem. */
@@ -131,27 +138,35 @@ export interface Impairment extends Advice {
 export interface Sync {
   /** The source as printed, e.g. `tcp:172.28.31.11:6641`. */
   readonly from: string;
-  /** Set if it has no source at all. `from` then says so as text. */
+  /** Set if the backup has no source at all. `from` then holds a text that says so. */
   readonly unset?: true;
-  /** The node with this address. Null if no node of the lab has it. */
+  /** The node that has the source's address. Null if no node of the lab has it. */
   readonly node: string | null;
   /** Whether the node's list of sockets has a connection to the source. Null while unknown. */
   readonly connected: boolean | null;
-  /** Number of rows that are missing or different, from comparing the contents of both. Null while not measured. */
+  /** Number of rows that are missing or different, compared with the source. Null while not measured. */
   readonly behind: number | null;
-  /** Tables that are not copied, as printed, e.g. `OVN_Northbound:Address_Set`. They do not count as behind. */
+  /**
+   * Tables that are not replicated, as printed, e.g. `OVN_Northbound:Address_Set`. Their rows do not count in `behind`.
+   */
   readonly exclude: readonly string[];
   /**
    * Set if its source may itself be a backup, which passes on each change at once (cascading replication). This replica
    * is then in sync if its source is.
    */
   readonly cascades?: true;
-  /** Set if it keeps receiving, but applies nothing, so its readers see old data. A promotion applies the rest. */
+  /**
+   * Set if the backup still receives changes but does not apply them, so its readers see old data. A promotion applies
+   * them.
+   */
   readonly paused?: true;
-  /** Set for PostgreSQL, which does not compare rows (`behind` is null). Null while unknown. */
+  /**
+   * How far the backup is behind, in PostgreSQL, where `behind` is always null. Null while unknown, and missing for
+   * other products.
+   */
   readonly lag?: Lag | null;
   /**
-   * As the source prints it, e.g. `async`, `sync`, `quorum`. It is from the source's last response. Missing while
+   * The replication mode, as the source printed it in its last response, e.g. `async`, `sync`, `quorum`. Missing while
    * unknown.
    */
   readonly mode?: string;

@@ -8,14 +8,14 @@ import { formatList, plural } from '../text/sentences.ts';
  */
 export interface RolePhrases {
   /** `1 active`, `2 primaries` */
-  active(number: number): string;
+  active(count: number): string;
   /** `2 backups`, `1 standby` */
-  backups(number: number): string;
+  backups(count: number): string;
   /** `node-1 is active`, `node-1 and node-2 are primaries` */
   areActive(nodes: readonly string[]): string;
   /** `none active`, `no primary` */
   readonly none: string;
-  /** What a database without an active server is missing: `active copy`, `primary` */
+  /** The noun that names an active server, e.g. when a database lacks one: `active copy`, `primary` */
   readonly missing: string;
   /** `the active server`, `the primary` */
   readonly theActive: string;
@@ -25,25 +25,29 @@ export interface RolePhrases {
 
 /** Builds the phrases from the product's role names. */
 export function getRolePhrases({ traits }: Pick<Replication, 'traits'>): RolePhrases {
-  const { leader, leaders, follower } = traits.words;
+  const { leader: activeRole, leaders: activeRolePlural, follower: backupRole } = traits.words;
   // The role is a noun (`primary`) if it has a plural, and otherwise an adjective (`active`).
-  const isNoun = leaders !== undefined;
+  const isNoun = activeRolePlural !== undefined;
   return {
-    active: (number) => `${number} ${plural(number, leader, leaders ?? leader)}`,
-    backups: (number) => `${number} ${plural(number, follower, `${follower}s`)}`,
+    active: (count) => `${count} ${plural(count, activeRole, activeRolePlural ?? activeRole)}`,
+    backups: (count) => `${count} ${plural(count, backupRole, `${backupRole}s`)}`,
     areActive: (nodes) =>
-      `${formatList(nodes)} ${plural(nodes.length, `is ${isNoun ? 'the ' : ''}${leader}`, `are ${leaders ?? leader}`)}`,
-    none: isNoun ? `no ${leader}` : `none ${leader}`,
-    missing: isNoun ? leader : `${leader} copy`,
-    theActive: isNoun ? `the ${leader}` : `the ${leader} server`,
-    backup: follower,
+      `${formatList(nodes)} ${plural(nodes.length, `is ${isNoun ? 'the ' : ''}${activeRole}`, `are ${activeRolePlural ?? activeRole}`)}`,
+    none: isNoun ? `no ${activeRole}` : `none ${activeRole}`,
+    missing: isNoun ? activeRole : `${activeRole} copy`,
+    theActive: isNoun ? `the ${activeRole}` : `the ${activeRole} server`,
+    backup: backupRole,
   };
 }
 
-/** Formats how far a backup is behind, e.g. `2 rows`, `16 kB, 0.3 s`. Null while unknown. */
-export function formatReplicationLag({ behind, lag }: ReplicaSync): string | null {
-  if (lag !== undefined) return lag === null ? null : formatLag(lag);
-  return behind === null ? null : `${behind} ${plural(behind, 'row', 'rows')}`;
+/**
+ * Formats how far a backup is behind: in rows (`2 rows`), or for PostgreSQL in log size and time (`16 kB, 0.3 s`). Null
+ * while unknown.
+ */
+export function formatReplicationLag({ behind: rowsBehind, lag }: ReplicaSync): string | null {
+  const isMeasuredInLog = lag !== undefined;
+  if (isMeasuredInLog) return lag === null ? null : formatLag(lag);
+  return rowsBehind === null ? null : `${rowsBehind} ${plural(rowsBehind, 'row', 'rows')}`;
 }
 
 /** Formats an amount of replication log, e.g. `200 bytes`, `16 kB`. */

@@ -19,7 +19,7 @@ interface TrackedLab {
  */
 export class IncidentRecorder {
   readonly #labs = new Map<string, TrackedLab>();
-  #writing = Promise.resolve();
+  #pendingSaves = Promise.resolve();
 
   /** @param save stores an incident; must not throw */
   constructor(
@@ -32,31 +32,31 @@ export class IncidentRecorder {
    * Tracks a lab's incidents for one page of the app.
    * @returns a function to call when the page no longer shows the lab
    */
-  follow(lab: string): () => void {
-    const tracked = this.#labs.get(lab) ?? {
+  follow(labName: string): () => void {
+    const tracked = this.#labs.get(labName) ?? {
       tracker: new IncidentTracker(),
       openPages: 0,
       stopWatching: () => undefined,
       lastStored: null,
     };
     const { tracker } = tracked;
-    this.#labs.set(lab, tracked);
+    this.#labs.set(labName, tracked);
     const finishTracking = () => {
       tracker.stopObserving(this.now());
-      this.#store(tracked, tracker.incident, /* isLast */ true);
+      this.#storeIfChanged(tracked, tracker.incident, /* isFinal */ true);
     };
     tracked.openPages++;
     if (tracked.openPages === 1)
       tracked.stopWatching = this.labs.watch(
-        lab,
+        labName,
         (view) => {
           const replacedIncident = tracker.observe(view, this.now());
-          this.#store(tracked, replacedIncident, /* isLast */ true);
-          this.#store(tracked, tracker.incident, /* isLast */ false);
+          this.#storeIfChanged(tracked, replacedIncident, /* isFinal */ true);
+          this.#storeIfChanged(tracked, tracker.incident, /* isFinal */ false);
         },
         () => {
           // The watch has ended because the lab is gone.
-          this.#labs.delete(lab);
+          this.#labs.delete(labName);
           finishTracking();
         },
       );
@@ -70,22 +70,24 @@ export class IncidentRecorder {
 
   /** Resolves when all pending incidents are stored. */
   flush(): Promise<void> {
-    return this.#writing;
+    return this.#pendingSaves;
   }
 
   /**
    * Stores an incident, unless it was too short or has hardly changed since it was last stored.
-   * @param isLast this is the incident's final state, so any change of its duration is stored
+   * @param isFinal the incident will not be updated again, so any change of its duration is stored
    */
-  #store(tracked: TrackedLab, incident: StoredIncident | null, isLast: boolean): void {
+  #storeIfChanged(tracked: TrackedLab, incident: StoredIncident | null, isFinal: boolean): void {
     const { lastStored } = tracked;
-    if (incident === null || incident.until - incident.at < incidentGapMs) return;
+    if (incident === null) return;
+    const durationMs = incident.until - incident.at;
+    if (durationMs < incidentGapMs) return;
     const fingerprint = ({ at, isRepaired, isReplaced, writes, faults }: StoredIncident) =>
       [at, isRepaired, isReplaced, writes, faults.length].join();
     const isSameApartFromDuration = lastStored !== null && fingerprint(lastStored) === fingerprint(incident);
-    const minGrowthMs = isLast ? 1 : storeIntervalMs;
+    const minGrowthMs = isFinal ? 1 : storeIntervalMs;
     if (isSameApartFromDuration && incident.until - lastStored.until < minGrowthMs) return;
     tracked.lastStored = incident;
-    this.#writing = this.#writing.then(() => this.save(incident));
+    this.#pendingSaves = this.#pendingSaves.then(() => this.save(incident));
   }
 }

@@ -20,7 +20,7 @@ export interface DockerCallOptions {
   /** Milliseconds until the response is complete, or for a stream until it begins. Default 30 000. */
   readonly timeout?: number;
   readonly signal?: AbortSignal;
-  /** For the error message if the subnet is already used. */
+  /** The subnet of a network that the call creates. The error message names it if it is already in use. */
   readonly subnet?: string;
 }
 
@@ -48,20 +48,21 @@ export interface DockerServiceSettings {
 
 const agentOptions = { keepAlive: true, maxFreeSockets: 8, scheduling: 'lifo' } as const;
 
-/** Without a server name, Node checks whether the host is an IPv6 address, which takes 6 ms in a new process. */
+/**
+ * With the default `servername`, Node checks whether the host is an IPv6 address, which takes 6 ms in a new process.
+ */
 const nonTlsAgentOptions = { ...agentOptions, servername: '' };
 
 /** Whether the response is returned as a stream, or the connection itself is taken over. */
-interface CallKind {
+interface ResponseMode {
   readonly isStream?: true;
   readonly hijack?: true;
 }
 
 /**
- * A client of the Docker Engine HTTP API, built on dockerode. Every request has a deadline and takes a signal, and
- * every failure is a LabError.
- * Callers use dockerode's methods through `withClient`, or send a raw request with `json`, `stream` or `hijack`. All of
- * these end in `#call`, which retries once if it can restart the engine. `#attempt` sends one request with a timeout.
+ * A client of the Docker Engine HTTP API, built on dockerode. Every request has a timeout and takes a signal, and every
+ * failure is a LabError. Callers use dockerode's methods through `withClient`, or send a raw request with `json`,
+ * `stream` or `hijack`. If the engine has exited and Quorate can restart it, a request is retried once.
  */
 export class DockerApi {
   readonly #agent: Agent;
@@ -69,7 +70,7 @@ export class DockerApi {
 
   constructor(
     private readonly address: DockerAddress,
-    private readonly service: DockerServiceSettings = {},
+    private readonly settings: DockerServiceSettings = {},
   ) {
     const tls = 'tls' in address ? address.tls : undefined;
     const { skipVerify, ...certificates } = tls ?? {};
@@ -86,9 +87,9 @@ export class DockerApi {
    * `acceptedStatuses` has none of the fields.
    */
   async withClient<T>(options: DockerCallOptions, use: (docker: Docker) => Promise<T>): Promise<T> {
-    const dial: Modem['dial'] = (request, done) => {
-      const call = { ...options, ...toDockerRequest(request) };
-      const response = request.isStream === true ? this.stream(call) : this.json<object>(call);
+    const dial: Modem['dial'] = (dialOptions, done) => {
+      const request = { ...options, ...toDockerRequest(dialOptions) };
+      const response = dialOptions.isStream === true ? this.stream(request) : this.json<object>(request);
       response.then(
         (value) => done?.(null, value),
         (error: Error) => done?.(error, null),
@@ -102,21 +103,21 @@ export class DockerApi {
    * Sends a request that dockerode has no method for, and returns its JSON. Returns an empty object if the response is
    * not JSON: for some calls Docker sends no body, and Podman sends `OK`.
    */
-  async json<T>(call: DockerRequest): Promise<T> {
-    const response = await this.#call(call, {});
+  async json<T>(request: DockerRequest): Promise<T> {
+    const response = await this.#sendWithRetry(request, {});
     return (Buffer.isBuffer(response) ? {} : response) as T;
   }
 
   /** Sends a request and returns the response as a stream. To stop it, use `signal` or destroy it. */
-  async stream(call: DockerRequest): Promise<IncomingMessage> {
-    return (await this.#call(call, { isStream: true })) as IncomingMessage;
+  async stream(request: DockerRequest): Promise<IncomingMessage> {
+    return (await this.#sendWithRetry(request, { isStream: true })) as IncomingMessage;
   }
 
   /** Sends a request and returns its connection, upgraded to a raw bidirectional stream. */
-  async hijack(call: DockerRequest): Promise<Socket> {
-    const response = await this.#call(call, { hijack: true });
+  async hijack(request: DockerRequest): Promise<Socket> {
+    const response = await this.#sendWithRetry(request, { hijack: true });
     if (response instanceof Socket) return response;
-    throw toEngineError(new Error('the engine did not upgrade the connection'), call.purpose);
+    throw toEngineError(new Error('the engine did not upgrade the connection'), request.purpose);
   }
 
   /**
@@ -131,46 +132,47 @@ export class DockerApi {
     this.#agent.destroy();
   }
 
-  async #call(call: DockerRequest, kind: CallKind): Promise<unknown> {
-    const { revive } = this.service;
+  async #sendWithRetry(request: DockerRequest, responseMode: ResponseMode): Promise<unknown> {
+    const { revive } = this.settings;
     // A double slash comes from an empty id. The engine would redirect such a path, and dockerode then throws outside
     // the call, which crashes the process.
-    if (call.path.includes('//')) throw new LabError('engine/not-found', `Cannot ${call.purpose}: its id is empty.`);
+    if (request.path.includes('//'))
+      throw new LabError('engine/not-found', `Cannot ${request.purpose}: its id is empty.`);
     try {
-      return await this.#attempt(call, kind);
+      return await this.#sendOnce(request, responseMode);
     } catch (error) {
-      if (revive === undefined || !canRetry(call, error)) throw error;
+      if (revive === undefined || !canRetry(request, error)) throw error;
       await revive();
       // Idle keep-alive connections still lead to the process that has exited.
       for (const socket of Object.values(this.#agent.freeSockets).flat()) socket?.destroy();
-      return this.#attempt(call, kind);
+      return this.#sendOnce(request, responseMode);
     }
   }
 
-  async #attempt(call: DockerRequest, kind: CallKind): Promise<unknown> {
-    const { signal } = call;
-    const timeoutMs = (call.timeout ?? 30_000) * (this.service.timeoutFactor ?? 1);
+  async #sendOnce(request: DockerRequest, responseMode: ResponseMode): Promise<unknown> {
+    const { signal } = request;
+    const timeoutMs = (request.timeout ?? 30_000) * (this.settings.timeoutFactor ?? 1);
     // Loading dockerode can be slow on a busy machine, so it happens before the timer starts.
     const modem = await (this.#modem ??= openModem(this.address, this.#agent));
     if (signal?.aborted === true) throw createCancelledError();
-    const abort = new AbortController();
-    hideFromInspect(abort.signal);
+    const abortController = new AbortController();
+    hideFromInspect(abortController.signal);
     // An aborted request fails with a generic error, so the real reason is recorded here.
     let abortReason: LabError | null = null;
     const abortWith = (error: LabError) => {
       abortReason = error;
-      abort.abort();
+      abortController.abort();
     };
     const cancel = () => abortWith(createCancelledError());
-    const timer = setTimeout(() => abortWith(new EngineTimeoutError(call.purpose, timeoutMs)), timeoutMs);
+    const timer = setTimeout(() => abortWith(new EngineTimeoutError(request.purpose, timeoutMs)), timeoutMs);
     signal?.addEventListener('abort', cancel, { once: true });
     try {
       return await new Promise((resolve, reject) => {
         const done = (error: Error | null, response: unknown) => (error === null ? resolve(response) : reject(error));
-        modem.dial({ ...this.#toDialOptions(call), ...kind, abortSignal: abort.signal }, done);
+        modem.dial({ ...this.#toDialOptions(request), ...responseMode, abortSignal: abortController.signal }, done);
       });
     } catch (error) {
-      throw toEngineError(abortReason ?? toHttpError(error), call.purpose, call.subnet);
+      throw toEngineError(abortReason ?? toHttpError(error), request.purpose, request.subnet);
     } finally {
       clearTimeout(timer);
       signal?.removeEventListener('abort', cancel);
@@ -179,7 +181,7 @@ export class DockerApi {
 
   #toDialOptions({ method, path, query, body, file, acceptedStatuses = [] }: DockerRequest): DialOptions {
     // Some calls have a version in their path, e.g. those of Podman's own API.
-    const { version } = this.service;
+    const { version } = this.settings;
     const versionedPath = version === undefined || /^\/v\d/.test(path) ? path : `/v${version}${path}`;
     return {
       method,
@@ -203,16 +205,16 @@ function canRetry({ method }: DockerRequest, error: unknown): boolean {
 /**
  * Converts a dockerode request so that its options go either in the query or in the body. dockerode would send the
  * options of a POST in both, and a URL is limited in length.
- * If the path ends with `?`, which is dockerode's sign of a query, the options go in the query.
- * Otherwise, and always for the `create` calls, the options go in the body, except for `name`.
+ * - A `create` call, or a path without a trailing `?`: the body, except that `name` goes in the query.
+ * - Any other path with a trailing `?`, which is dockerode's sign of a query: the query.
  */
 function toDockerRequest({ method = 'GET', path, options = {}, file }: DialOptions): Omit<DockerRequest, 'purpose'> {
-  const call = { method, path: path.replace(/\?$/, ''), ...(typeof file === 'object' ? { file } : {}) };
-  if (Object.keys(options).length === 0) return call;
+  const request = { method, path: path.replace(/\?$/, ''), ...(typeof file === 'object' ? { file } : {}) };
+  if (Object.keys(options).length === 0) return request;
   const isCreateCall = /^\/(containers|networks|volumes)\/create/.test(path);
-  if (path.endsWith('?') && !isCreateCall) return { ...call, query: options };
+  if (path.endsWith('?') && !isCreateCall) return { ...request, query: options };
   const { name, ...body } = options;
-  return { ...call, body, ...(name === undefined ? {} : { query: { name } }) };
+  return { ...request, body, ...(name === undefined ? {} : { query: { name } }) };
 }
 
 let dockerodePromise: Promise<typeof Docker> | undefined;
@@ -227,7 +229,8 @@ async function openModem(address: DockerAddress, agent: Agent): Promise<Modem> {
   const endpoint =
     'socketPath' in address ? { socketPath: address.socketPath } : { host: address.host, port: address.port };
   const options = { ...endpoint, protocol, pathPrefix: '/', agent };
-  // dockerode would also read DOCKER_HOST, which may name another engine, and throw if that is invalid.
+  // The constructor would also read DOCKER_HOST, which may name another engine, and would throw if its value is
+  // invalid. So hide the variable meanwhile.
   const { DOCKER_HOST: savedDockerHost } = process.env;
   delete process.env['DOCKER_HOST'];
   try {

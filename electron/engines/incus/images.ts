@@ -24,7 +24,7 @@ export interface ClusterImage extends ImageProperties {
   readonly fingerprint: string;
   /** In bytes. */
   readonly size: number;
-  /** For a virtual machine image, the `getDiskVersion` with which it was built; otherwise null. */
+  /** For a virtual machine image, the result of `getDiskVersion` when it was built; otherwise null. */
   readonly disk: string | null;
 }
 
@@ -32,8 +32,8 @@ export interface ClusterImage extends ImageProperties {
  * Returns the Incus alias of an image tag. Aliases contain no colons, because `incus` would take the part before one
  * for the name of a remote.
  */
-export const getImageAlias = (tag: string, isMachine = false): string =>
-  tag.replaceAll(/[/:]/g, '-') + (isMachine ? '-vm' : '');
+export const getImageAlias = (tag: string, isVirtualMachine = false): string =>
+  tag.replaceAll(/[/:]/g, '-') + (isVirtualMachine ? '-vm' : '');
 
 /**
  * Checks whether an image stays in the local container engine. Base images and the sidecar image do, since no node
@@ -42,76 +42,80 @@ export const getImageAlias = (tag: string, isMachine = false): string =>
 const isLocalOnly = (tag: string) => /^(quorate\/(base|net)|debian):/.test(tag);
 
 /**
- * The node images of an Incus project. They are built by this computer's container engine (`containers`), and uploaded
- * to the cluster once. In the cluster, an image is found by its alias, which is derived from its tag. A tag can have
- * two images there: one for containers, and a bootable disk for virtual machines (`isMachine`).
+ * The node images of an Incus project. They are built by this computer's container engine, and uploaded to the cluster
+ * once. In the cluster, an image is found by its alias, which is derived from its tag. A tag can have two images there:
+ * one for containers, and a *disk*, which is a bootable image for virtual machines.
  */
 export class ClusterImages {
   /** A cache of the images found in the cluster, by alias. */
   readonly #cache = new Map<string, ClusterImage>();
   readonly #diskBuilds = new SharedWork<void>();
 
-  /** @param containers the engine that builds images. Its calls fail while there is none */
+  /**
+   * @param localImages the images of this computer's container engine. Its methods fail if the computer has no such
+   *   engine
+   */
   constructor(
     private readonly api: IncusApi,
-    private readonly containers: EngineImages,
+    private readonly localImages: EngineImages,
   ) {}
 
   async has(tag: string): Promise<boolean> {
-    return isLocalOnly(tag) ? this.containers.has(tag) : (await this.#fetchByAlias(getImageAlias(tag))) !== null;
+    return isLocalOnly(tag) ? this.localImages.has(tag) : (await this.#fetchByAlias(getImageAlias(tag))) !== null;
   }
 
   /** Returns an image that the cluster has. @throws LabError 'image/unavailable' */
-  async find(tag: string, isMachine = false): Promise<ClusterImage> {
-    const alias = getImageAlias(tag, isMachine);
+  async find(tag: string, isVirtualMachine = false): Promise<ClusterImage> {
+    const alias = getImageAlias(tag, isVirtualMachine);
     const image = this.#cache.get(alias) ?? (await this.#fetchByAlias(alias));
     if (image !== null) return image;
     throw new LabError('image/unavailable', `The cluster does not have the image ${tag}.`);
   }
 
   pull(tag: string, onLine: (line: string) => void, signal: AbortSignal): Promise<void> {
-    return this.containers.pull(tag, onLine, signal);
+    return this.localImages.pull(tag, onLine, signal);
   }
 
   import(source: ImageSource, signal: AbortSignal): Promise<void> {
-    return this.containers.import(source, signal);
+    return this.localImages.import(source, signal);
   }
 
   /** Builds an image in the container engine unless it exists there, and uploads it unless it is local only. */
   async build(source: ImageSource, onLine: (line: string) => void, signal: AbortSignal): Promise<void> {
     const { tag } = source;
-    if (!(await this.containers.has(tag))) await this.containers.build(source, onLine, signal);
-    const files = await getContainerImageFiles(this.containers, tag);
+    if (!(await this.localImages.has(tag))) await this.localImages.build(source, onLine, signal);
+    const files = await getContainerImageFiles(this.localImages, tag);
     await assertArchitectureSupported(this.api, tag, files.architecture);
     if (isLocalOnly(tag)) return;
     onLine(`Copy ${tag} to the cluster`);
     await this.#upload(getImageAlias(tag), await packImage(tag, files, signal), signal);
   }
 
-  /**
-   * Builds a virtual machine image from a local container image and uploads it, unless the cluster has a current one.
-   */
+  /** Builds a disk from a local container image and uploads it, unless the cluster has an up-to-date one. */
   prepareDisk(tag: string, onLine: (line: string) => void, signal: AbortSignal): Promise<void> {
-    const alias = getImageAlias(tag, /* isMachine */ true);
+    const alias = getImageAlias(tag, /* isVirtualMachine */ true);
     const buildDisk = async (reportLine: (line: string) => void, buildSignal: AbortSignal) => {
       const isDiskCurrent = (await this.#fetchByAlias(alias))?.disk === (await getDiskVersion());
       if (isDiskCurrent) return;
       await assertArchitectureSupported(
         this.api,
         tag,
-        (await getContainerImageFiles(this.containers, tag)).architecture,
+        (await getContainerImageFiles(this.localImages, tag)).architecture,
       );
-      await this.#remove(alias);
+      await this.#removeByAlias(alias);
       const upload = (image: ImageUpload) => {
         reportLine(`Copy the disk of ${tag} to the cluster`);
         return this.#upload(alias, image, buildSignal);
       };
-      await withMachineImage({ containers: this.containers, tag }, upload, reportLine, buildSignal);
+      await withMachineImage({ containers: this.localImages, tag }, upload, reportLine, buildSignal);
     };
     return this.#diskBuilds.join(tag, buildDisk, onLine, signal);
   }
 
-  /** Lists the images with the nodes and saved nodes that use them, including nodes on unresponsive hosts. */
+  /**
+   * Lists the images, each with the nodes that use it. This includes nodes in snapshots, and nodes on unresponsive
+   * hosts.
+   */
   async list(): Promise<readonly FoundImage[]> {
     const call = { method: 'GET', path: '/images', query: { recursion: 1 }, purpose: 'list images' } as const;
     const [images, records] = await Promise.all([this.api.json<readonly ImageResponse[]>(call), listRecords(this.api)]);
@@ -133,14 +137,15 @@ export class ClusterImages {
   async remove(tag: string): Promise<void> {
     const users = (await this.list()).find((image) => image.tag === tag)?.usedBy ?? [];
     if (users.length > 0) throw new LabError('engine/conflict', `The image ${tag} is used by ${users.join(', ')}.`);
-    for (const isMachine of [false, true]) await this.#remove(getImageAlias(tag, isMachine));
+    for (const isVirtualMachine of [false, true]) await this.#removeByAlias(getImageAlias(tag, isVirtualMachine));
   }
 
   /** Uploads an image, and then creates the alias that points to it. */
   async #upload(alias: string, upload: ImageUpload, signal: AbortSignal): Promise<void> {
     const requestPurpose = `copy the image ${alias}`;
     try {
-      // An upload stream cannot be replayed on failover, so first make a request that finds a responsive server.
+      // The API client can retry a request on another server, but not an upload, whose stream is read only once. So
+      // first make a request that finds a responsive server.
       await this.#fetchByAlias(alias);
       const request = {
         method: 'POST',
@@ -158,7 +163,7 @@ export class ClusterImages {
     }
   }
 
-  async #remove(alias: string): Promise<void> {
+  async #removeByAlias(alias: string): Promise<void> {
     const image = await this.#fetchByAlias(alias);
     this.#cache.delete(alias);
     if (image === null) return;
@@ -171,13 +176,13 @@ export class ClusterImages {
   async #fetchByAlias(name: string): Promise<ClusterImage | null> {
     const requestPurpose = `look for the image ${name}`;
     const path = `/images/aliases/${encodeURIComponent(name)}`;
-    const alias = await ignoreMissing(
+    const aliasResponse = await ignoreMissing(
       this.api.json<{ readonly target: string }>({ method: 'GET', path, purpose: requestPurpose }),
     );
-    if (alias === null) return null;
+    if (aliasResponse === null) return null;
     const response = await this.api.json<ImageResponse>({
       method: 'GET',
-      path: `/images/${alias.target}`,
+      path: `/images/${aliasResponse.target}`,
       purpose: requestPurpose,
     });
     const image = readImage(response);

@@ -8,12 +8,16 @@ const exitTrapScript = `from= to=
 trap '[ -z "$from" ] || cat -- "$from" >"$to"; for folder; do rm -rf -- "$folder"; done' EXIT
 `;
 
+/**
+ * Quotes a path for the shell. `latin1` maps each byte to one character, so a path that is not valid UTF-8 survives.
+ */
 const quotePath = (path: Buffer) => `'${path.toString('latin1').replaceAll("'", "'\\''")}'`;
 
 /**
- * A watchdog shell that cleans up if this process is killed while it writes files through `FileDrafts`. A draft is the
- * temporary copy of a file's new content. The shell completes an interrupted copy, and removes the draft folders.
- * Windows has no `/bin/sh`, so there it does nothing.
+ * A watchdog shell that cleans up if this process is killed while it writes files through `FileDrafts`. A draft is a
+ * temporary file with the new content of a target file. If this process dies while it copies a draft over its target,
+ * the shell repeats that copy. The shell also removes the draft folders. Windows has no `/bin/sh`, so there the class
+ * does nothing.
  */
 export class DraftGuard {
   readonly #shell = spawn('/bin/sh', [], { detached: true, stdio: ['pipe', 'ignore', 'ignore'] });

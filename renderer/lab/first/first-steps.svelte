@@ -24,7 +24,7 @@
   );
 </script>
 
-{#snippet step(number: number, title: string, isDone: boolean)}
+{#snippet stepHeading(number: number, title: string, isDone: boolean)}
   {#if isDone}<Mark kind="ok" name={words.done} />{:else}<i>{number}</i>{/if}<b>{title}</b>
 {/snippet}
 
@@ -32,15 +32,15 @@
   <p class="lead">{words.lead}</p>
   <ol>
     <li>
-      {@render step(1, words.look, done.look)}
+      {@render stepHeading(1, words.look, done.look)}
       <Button small title={words.type} onclick={() => steps.typeCommand()}><code>{steps.command}</code></Button>
     </li>
     <li>
-      {@render step(2, words.break, done.break)}
+      {@render stepHeading(2, words.break, done.break)}
       <Button small disabled={target === null} onclick={() => steps.break()}>{breakTitle}</Button>
     </li>
     <li>
-      {@render step(3, words.repair, done.repair)}
+      {@render stepHeading(3, words.repair, done.repair)}
       <Button
         small
         disabled={repair === null}

@@ -1,4 +1,4 @@
-import { changeSettleMs, getEventTime as time } from '../../../shared/incident/onset.ts';
+import { changeSettleMs, getEventTime } from '../../../shared/incident/onset.ts';
 import type { IncidentFault } from '../../../shared/incident/faults.ts';
 import type { DatabaseView } from '../../../shared/model/database.ts';
 import type { LabEvent } from '../../../shared/model/event.ts';
@@ -9,8 +9,16 @@ import { collectSnapshotEvents, findSnapshotLabel } from './snapshot-runs.ts';
 
 const words = labWords.recorder;
 
+/** A node's fault that has a mark. */
+interface MarkedFault {
+  readonly at: number;
+  readonly markIndex: number;
+  /** The node is only known to be unresponsive, without a cause such as a kill. */
+  readonly isOnlyUnresponsive: boolean;
+}
+
 /** If an unresponsive node responds again within this time, both events share one label. */
-const briefSilenceMs = 10_000;
+const briefUnresponsiveMs = 10_000;
 
 /** The actions of events that are bad news, and so get a red label. */
 const dangerActions = new Set([
@@ -61,10 +69,10 @@ export function describeLabEvent(
 ): string {
   const { type, action, actor_name: name, attributes } = event;
   const attribute = (key: string): string => attributes[key] ?? '';
-  const term = attribute('term') === '' ? '' : words.sentenceTerm(attribute('term'));
+  const termSuffix = attribute('term') === '' ? '' : words.sentenceTerm(attribute('term'));
   if (type === 'recorder') return words.observing[action] ?? action;
   if (type === 'terminal') return words.entered(name, attribute('command'));
-  if (type === 'database' && action === 'leader') return words.leads(name, attribute('node'), term);
+  if (type === 'database' && action === 'leader') return words.leads(name, attribute('node'), termSuffix);
   if (type === 'database' && action === 'split') return words.splits(name, attribute('nodes'));
   // `active` and `none-active` are about the primary. Use the product's own term for that role if the database is
   // known.
@@ -72,10 +80,10 @@ export function describeLabEvent(
   if (database !== undefined && action === 'active')
     return `${name}: ${getRolePhrases(database).areActive([attribute('node')])}`;
   if (database !== undefined && action === 'none-active')
-    return words.leaderless(name, getRolePhrases(database).none, term);
+    return words.leaderless(name, getRolePhrases(database).none, termSuffix);
   if (type === 'database' && action === 'active') return words.isActive(name, attribute('node'));
   const state = action === 'quorum' ? words.quorum : words.nobody[action];
-  if (type === 'database' && state !== undefined) return words.leaderless(name, state, term);
+  if (type === 'database' && state !== undefined) return words.leaderless(name, state, termSuffix);
   // Any other database event reports that one field of a replica has changed, from `was` to `is`.
   if (type === 'database')
     return words.change(name, attribute('node'), action, attribute('was'), attributes['is'] ?? attribute('term'));
@@ -89,7 +97,7 @@ export function describeLabEvent(
  * unresponsive, and `answers` that it responds again. Related events share one mark:
  * - The engine reports a node's exit as several events (`kill`, `die`, sometimes `stop`). Of those within a second,
  *   only the first gets a mark.
- * - If `silent` comes just before its cause, such as `kill`, the cause replaces the mark of `silent`.
+ * - If `silent` is reported just before its cause, such as `kill`, the mark shows the cause.
  * - A brief unresponsive period gets one mark for both its start and its end.
  * - A normal stop is reported as `kill` followed by `stop`, and is marked as a stop.
  * - Link events in quick succession get one mark.
@@ -97,26 +105,22 @@ export function describeLabEvent(
  */
 export function buildRecorderMarks(events: readonly LabEvent[]): readonly RecorderMark[] {
   const marks: RecorderMark[] = [];
-  // Each node's last fault that has a mark: its time, its index in `marks`, and whether the event was `silent`.
-  const lastFaultByNode = new Map<
-    string,
-    { readonly at: number; readonly index: number; readonly isSilence: boolean }
-  >();
+  const lastFaultByNode = new Map<string, MarkedFault>();
   const snapshotEvents = collectSnapshotEvents(events, eventBurstMs);
-  let lastLinkMark: { readonly at: number; readonly index: number } | null = null;
+  let lastLinkMark: { readonly at: number; readonly markIndex: number } | null = null;
   for (const [index, event] of events.entries()) {
     if (snapshotEvents.has(event)) continue;
     const label = isKillOfNormalStop(events, index)
       ? words.nodeDid(event.actor_name, words.stopped)
       : findEventLabel(event);
     if (label === null) continue;
-    const at = time(event);
+    const at = getEventTime(event);
     const endedFault =
       event.type === 'node' && event.action === 'answers' ? lastFaultByNode.get(event.actor_name) : undefined;
-    // Merge a brief unresponsive period into one neutral label. Two labels would not fit, and only the red label of its
-    // start would be shown.
-    if (endedFault?.isSilence === true && at - endedFault.at < briefSilenceMs) {
-      marks[endedFault.index] = {
+    // Merge a brief unresponsive period into one neutral label. Two labels would overlap, and only the red one would be
+    // shown.
+    if (endedFault?.isOnlyUnresponsive === true && at - endedFault.at < briefUnresponsiveMs) {
+      marks[endedFault.markIndex] = {
         at: endedFault.at,
         words: words.wasSilent(event.actor_name, at - endedFault.at),
         danger: false,
@@ -126,18 +130,18 @@ export function buildRecorderMarks(events: readonly LabEvent[]): readonly Record
     }
     if (event.type === 'node' && ['kill', 'die', 'stop', 'pause', 'cut', 'silent'].includes(event.action)) {
       const previousFault = lastFaultByNode.get(event.actor_name);
-      const isSilence = event.action === 'silent';
-      // On a busy machine, a node is found unresponsive seconds after the cause, so a `silent` that follows a cause
-      // gets a longer window.
-      const mergeWindowMs = isSilence && previousFault?.isSilence === false ? briefSilenceMs : 1000;
+      const isOnlyUnresponsive = event.action === 'silent';
+      // On a busy machine, `silent` can come seconds after its cause, so it gets a longer window.
+      const mergeWindowMs =
+        isOnlyUnresponsive && previousFault?.isOnlyUnresponsive === false ? briefUnresponsiveMs : 1000;
       if (previousFault !== undefined && at - previousFault.at < mergeWindowMs) {
-        const explainsSilence = previousFault.isSilence && !isSilence;
-        if (!explainsSilence) continue;
-        marks[previousFault.index] = { at: previousFault.at, words: label, danger: true };
-        lastFaultByNode.set(event.actor_name, { ...previousFault, isSilence });
+        const explainsUnresponsiveness = previousFault.isOnlyUnresponsive && !isOnlyUnresponsive;
+        if (!explainsUnresponsiveness) continue;
+        marks[previousFault.markIndex] = { at: previousFault.at, words: label, danger: true };
+        lastFaultByNode.set(event.actor_name, { ...previousFault, isOnlyUnresponsive });
         continue;
       }
-      lastFaultByNode.set(event.actor_name, { at, index: marks.length, isSilence });
+      lastFaultByNode.set(event.actor_name, { at, markIndex: marks.length, isOnlyUnresponsive });
     }
     if (event.type === 'node' && ['start', 'unpause', 'restore'].includes(event.action))
       lastFaultByNode.delete(event.actor_name);
@@ -145,12 +149,12 @@ export function buildRecorderMarks(events: readonly LabEvent[]): readonly Record
       // A link change reaches the nodes one after the other, so it causes a burst of events. They share one mark, whose
       // label each later event overwrites.
       const markIndex: number =
-        lastLinkMark !== null && at - lastLinkMark.at < changeSettleMs ? lastLinkMark.index : marks.length;
-      const danger = event.action !== 'heal';
+        lastLinkMark !== null && at - lastLinkMark.at < changeSettleMs ? lastLinkMark.markIndex : marks.length;
+      const isFault = event.action !== 'heal';
       // A fault keeps the time at which its burst began, and a heal takes the time of the last event.
       const burstStartAt = marks[markIndex]?.at ?? at;
-      marks[markIndex] = { at: danger ? burstStartAt : at, words: label, danger };
-      lastLinkMark = { at, index: markIndex };
+      marks[markIndex] = { at: isFault ? burstStartAt : at, words: label, danger: isFault };
+      lastLinkMark = { at, markIndex };
       continue;
     }
     marks.push({ at, words: label, danger: dangerActions.has(event.action) });
@@ -190,34 +194,38 @@ function isKillOfNormalStop(events: readonly LabEvent[], index: number): boolean
 
 /**
  * The time within which events count as one burst, e.g. `kill`, `die` and `silent` of one node. It is also long enough
- * for the view that reflects an engine event to be recorded.
+ * for the recorder to store the view that shows the effect of an engine event.
  */
 export const eventBurstMs = 400;
 
 /**
- * Finds the time of the previous or next burst of events, for moving the recorder's cursor. Going forward past the last
- * burst returns null, which means live. Going back from the first returns `from`.
- * @param from the cursor's time, or null for live
+ * Finds the time of the previous or next burst of events, for moving the recorder's cursor. A cursor time of null means
+ * live, both as the argument and as the result. After the last burst the cursor goes live, and before the first it
+ * stays where it is.
  */
 export function findAdjacentEventTime(
   events: readonly LabEvent[],
-  from: number | null,
+  cursorTime: number | null,
   direction: -1 | 1,
 ): number | null {
   const burstTimes: number[] = [];
   for (const event of events) {
-    const last = burstTimes.at(-1);
-    if (event.type === 'recorder' || (last !== undefined && time(event) - last < eventBurstMs)) continue;
-    burstTimes.push(time(event));
+    const lastBurstTime = burstTimes.at(-1);
+    if (
+      event.type === 'recorder' ||
+      (lastBurstTime !== undefined && getEventTime(event) - lastBurstTime < eventBurstMs)
+    )
+      continue;
+    burstTimes.push(getEventTime(event));
   }
-  if (direction === -1) return burstTimes.filter((at) => from === null || at < from).at(-1) ?? from;
-  return from === null ? null : (burstTimes.find((at) => at > from) ?? null);
+  if (direction === -1) return burstTimes.filter((at) => cursorTime === null || at < cursorTime).at(-1) ?? cursorTime;
+  return cursorTime === null ? null : (burstTimes.find((at) => at > cursorTime) ?? null);
 }
 
 /** Lists the events within `reachMs` of a time or, if there are none, the last event before it. */
-export function listEventsNear(events: readonly LabEvent[], at: number, reachMs: number): readonly LabEvent[] {
-  const nearby = events.filter((event) => Math.abs(time(event) - at) <= reachMs);
+export function listEventsNear(events: readonly LabEvent[], at: number, maxDistanceMs: number): readonly LabEvent[] {
+  const nearby = events.filter((event) => Math.abs(getEventTime(event) - at) <= maxDistanceMs);
   if (nearby.length > 0) return nearby;
-  const before = events.filter((event) => time(event) <= at).at(-1);
-  return before === undefined ? [] : [before];
+  const lastEarlierEvent = events.filter((event) => getEventTime(event) <= at).at(-1);
+  return lastEarlierEvent === undefined ? [] : [lastEarlierEvent];
 }

@@ -8,32 +8,31 @@
 
   /** The dialog with the built-in manual: the list of pages beside the text of the current page. */
   interface Props {
-    /** The path of the page that is shown. */
-    page: string;
-    /** The anchor of a heading to scroll to. It is reset to `''` afterwards. */
+    pagePath: string;
+    /** The anchor of a heading to scroll to, or `''` for none. The component clears it when it starts to scroll. */
     anchor: string;
-    onKeys: () => void;
-    onAbout: () => void;
+    onShowShortcuts: () => void;
+    onShowAbout: () => void;
     onClose: () => void;
   }
-  let { page = $bindable(), anchor = $bindable(), onKeys, onAbout, onClose }: Props = $props();
+  let { pagePath = $bindable(), anchor = $bindable(), onShowShortcuts, onShowAbout, onClose }: Props = $props();
 
   let navElement = $state<HTMLElement | null>(null);
   let articleElement = $state<HTMLElement | null>(null);
-  const currentPage = $derived(findManualPage(page));
+  const currentPage = $derived(findManualPage(pagePath));
 
-  async function go(path: string, heading = ''): Promise<void> {
-    page = path;
+  async function navigateTo(path: string, headingAnchor = ''): Promise<void> {
+    pagePath = path;
     await tick();
     navElement?.querySelector('[aria-current]')?.scrollIntoView({ block: 'nearest' });
     articleElement?.scrollTo({ top: 0 });
-    articleElement?.querySelector(`[data-anchor="${CSS.escape(heading)}"]`)?.scrollIntoView();
+    articleElement?.querySelector(`[data-anchor="${CSS.escape(headingAnchor)}"]`)?.scrollIntoView();
     articleElement?.focus();
   }
 
   $effect(() => {
     if (anchor === '' || articleElement === null) return;
-    void go(page, anchor);
+    void navigateTo(pagePath, anchor);
     anchor = '';
   });
 </script>
@@ -45,7 +44,9 @@
         <div role="group" aria-label={group.title}>
           <div class="caption" aria-hidden="true">{group.title}</div>
           {#each group.pages as { path, title } (path)}
-            <button aria-current={path === page ? 'page' : undefined} onclick={() => void go(path)}>{title}</button>
+            <button aria-current={path === pagePath ? 'page' : undefined} onclick={() => void navigateTo(path)}>
+              {title}
+            </button>
           {/each}
         </div>
       {/each}
@@ -53,12 +54,12 @@
     <!-- A region that scrolls must be reachable by keyboard. -->
     <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
     <article bind:this={articleElement} tabindex="0" aria-label={currentPage?.title}>
-      {#if currentPage !== undefined}{#key page}<PageText page={currentPage} onGo={go} />{/key}{/if}
+      {#if currentPage !== undefined}{#key pagePath}<PageText page={currentPage} onGo={navigateTo} />{/key}{/if}
     </article>
   </div>
   {#snippet actions()}
-    <Button onclick={onAbout}>{words.top.about}</Button>
-    <Button onclick={onKeys}>{words.manual.keys}</Button>
+    <Button onclick={onShowAbout}>{words.top.about}</Button>
+    <Button onclick={onShowShortcuts}>{words.manual.keys}</Button>
     <Button onclick={onClose}>{words.common.close}</Button>
   {/snippet}
 </Dialog>

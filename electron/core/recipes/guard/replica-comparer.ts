@@ -25,19 +25,19 @@ export interface DataLoss {
  */
 export interface ReplicaComparer {
   /**
-   * Describes the writes that `source` has and `survivor` lacks, in a sentence without its full stop. A follower gets a
-   * few seconds to receive writes in flight. Returns null only if it is certain that nothing is missing.
+   * Describes the writes that `source` has and `survivor` lacks, in a sentence without its full stop. Waits a few
+   * seconds for writes that are still being replicated. Returns null only if it is certain that nothing is missing.
    */
   findMissingWrites(operator: Operator, pair: ReplicaPair): Promise<string | null>;
   /**
-   * Which replicas `findMissingWrites` can compare, whatever their roles.
+   * Which replicas `findMissingWrites` can compare with each other, whatever their roles.
    * - `servers`: the replicas of all responding servers.
    * - `running nodes`: also the replicas of stopped servers, if their nodes are running.
-   * If this is unset, a replica that is to be erased is only compared with the single primary.
+   * - missing: a replica can only be compared with the primary, and there must be exactly one primary.
    */
   readonly scope?: 'servers' | 'running nodes';
   /**
-   * Whether a replica is known to be empty, or to have only what the primary has sent. If this is missing, the guard
+   * Whether a replica is known to be empty, or to have only what the primary has sent. Without this method, the guard
    * decides from the observed roles and terms.
    * @param primary undefined if no other node is a primary
    */
@@ -57,8 +57,8 @@ export interface ReplicaComparer {
   /** Returns the data that a server only has in memory, and so loses in a restart, or null. */
   findUnsavedData?(operator: Operator, database: DatabaseView, node: string): Promise<DataLoss | null>;
   /**
-   * Returns why a server would start without its writes, judging by its node's files, even while the node is stopped. A
-   * sentence without its full stop, or null.
+   * Returns why a server would start without its writes, in a sentence without its full stop, or null. It reads the
+   * node's files, which also works while the node is stopped.
    */
   readonly explainEmptyStart?: (operator: Operator, database: DatabaseView, node: string) => Promise<string | null>;
   /** Set if the recipe does not say whether its servers still have their writes after a restart. */
@@ -71,8 +71,8 @@ export interface ReplicaComparer {
    */
   explainPendingFailover?(operator: Operator, database: DatabaseView, node: string): Promise<string | null>;
   /**
-   * Whether the manager's records on a node name it as the last primary. Used for
-   * {@link ReplicaComparer.findTakeoverLoss} while there is no primary.
+   * Whether the failover manager's records on a node name that node as the last primary. While there is no primary, the
+   * guard uses this to choose the `source` for {@link ReplicaComparer.findTakeoverLoss}.
    */
   wasPromoted?(operator: Operator, node: string): Promise<boolean>;
   /**

@@ -27,11 +27,9 @@ export interface MachineNodeDependencies {
 
 /**
  * A node in the owner process (the daemon that runs all virtual machines). The Docker API presents the node as a
- * container.
- * A node consists of its stored description (`node.json`), its disks and, while it runs, its machine: a QEMU process.
- * The machine's `agent` is the SSH server through which commands run, `qmp` is QEMU's control connection, and `ports`
- * connect its network interfaces to software switches.
- * Each start launches a new machine. However that machine exits, `#recordExit` stores the exit code and emits `die`.
+ * container. A node consists of its stored description (`node.json`), its disks and, while it runs, its *machine*: a
+ * QEMU process. Commands run through the machine's agent, an SSH server in the guest. Each start launches a new
+ * machine. Whenever a machine exits, the node stores the exit code and emits Docker's event `die`.
  */
 export class MachineNode {
   #machine: QemuMachine | null = null;
@@ -40,7 +38,7 @@ export class MachineNode {
   #exitRecorded: Promise<void> = Promise.resolve();
   /** A mutex that serialises starting, stopping and saving. */
   readonly runExclusively = pLimit(1);
-  readonly #serialiseWrite = pLimit(1);
+  readonly #writeExclusively = pLimit(1);
 
   constructor(
     private readonly deps: MachineNodeDependencies,
@@ -78,7 +76,7 @@ export class MachineNode {
   /** After a restart of this process, reconnects to the node's machine, or records that it has exited meanwhile. */
   async open(): Promise<void> {
     const { started, finished } = this.description;
-    // The node is recorded as not running, so any QEMU process of it is a leftover.
+    // If the node is recorded as not running, any QEMU process of it is a leftover.
     const isRecordedAsRunning = started !== null && finished === null;
     if (!isRecordedAsRunning) return killMachine(this.id);
     try {
@@ -86,9 +84,10 @@ export class MachineNode {
       if (machine === null) return await this.#recordExit(await this.#estimateExitedAt());
       this.#adoptMachine(machine);
       this.#isPaused = await machine.isPaused();
-      await this.#plugAll(machine);
+      await this.#plugInterfaces(machine);
     } catch (error) {
-      // The machine cannot be controlled, so kill it rather than fail for all other nodes too.
+      // The machine cannot be controlled. Kill it instead of throwing, so that the other nodes can still be
+      // reconnected.
       console.error(`${this.description.name} was ended:`, error);
       await killMachine(this.id);
       // An adopted machine records its own exit.
@@ -111,12 +110,12 @@ export class MachineNode {
         throw error;
       });
       this.#adoptMachine(machine);
-      const plugInterfaces = () => this.#plugAll(machine);
+      const plugInterfaces = () => this.#plugInterfaces(machine);
       if (resumes) await machine.agent.whileResuming(this.#resume(machine).then(plugInterfaces));
       else await plugInterfaces();
       // The main program can exit before the agent responds. That still counts as a start.
       await machine.agent.ready().catch(() => this.#exitRecorded);
-      // Correct the guest's clock, which still shows the time of the snapshot.
+      // The guest's clock still shows the time of the snapshot.
       if (resumes && this.#machine !== null) await machine.agent.wake();
       this.#emitEvent('start');
       return true;
@@ -163,7 +162,7 @@ export class MachineNode {
     await machine.qmp.run('cont');
     this.#isPaused = false;
     this.#emitEvent('unpause');
-    // Correct the guest's clock in the background. A failure only matters if the machine still runs.
+    // This runs in the background. A failure only matters if the machine still runs.
     machine.agent.wake().catch((error: unknown) => {
       if (this.#machine === machine) console.error(`${this.description.name}:`, error);
     });
@@ -180,8 +179,8 @@ export class MachineNode {
     if (index === -1) {
       if (started !== null)
         throw new OwnerApiError(501, `A virtual machine cannot get a network card for ${name} later.`);
-      const added = { network: name, cidr: `${address}/${prefix}`, mac: deriveMacAddress(address) };
-      return this.#store({ interfaces: [...interfaces, added] });
+      const newInterface = { network: name, cidr: `${address}/${prefix}`, mac: deriveMacAddress(address) };
+      return this.#store({ interfaces: [...interfaces, newInterface] });
     }
     if (!cut.includes(name)) throw new OwnerApiError(403, `endpoint already exists in network ${name}`);
     await this.#store({ cut: cut.filter((cutNetwork) => cutNetwork !== name) });
@@ -190,7 +189,7 @@ export class MachineNode {
     this.#emitEvent('connect');
   }
 
-  /** Unplugs the node's interface from a network's switch, and records the network in `cut`. The interface stays. */
+  /** Unplugs the node's interface from a network's switch, and records the network as cut. The interface stays. */
   async disconnect(network: string): Promise<void> {
     const { name } = this.deps.networks.require(network);
     const { interfaces, cut } = this.description;
@@ -214,8 +213,7 @@ export class MachineNode {
   }
 
   /**
-   * Starts QEMU for this node, and connects to it. `withCommand` says whether to run the node's main program, and
-   * `resumes` whether QEMU waits for saved memory.
+   * Starts QEMU for this node, and connects to it.
    * @param disks the disks to use instead of the node's own
    */
   async launch(
@@ -249,25 +247,25 @@ export class MachineNode {
 
   /** Loads the saved memory into a new machine and lets it run. The memory file is removed even if that fails. */
   async #resume(machine: QemuMachine): Promise<void> {
-    const memory = `${this.folder}/${machineFiles.memory}`;
+    const memoryFile = `${this.folder}/${machineFiles.memory}`;
     try {
-      await loadMemory(machine.qmp, this.folder, memory);
+      await loadMemory(machine.qmp, this.folder, memoryFile);
       await machine.qmp.run('cont');
     } catch (error) {
       await machine.kill();
       await this.#exitRecorded;
-      const why = error instanceof Error ? error.message : String(error);
+      const reason = error instanceof Error ? error.message : String(error);
       throw new OwnerApiError(
         500,
-        `the saved memory cannot be loaded, so the node boots the next time it is started: ${why}`,
+        `the saved memory cannot be loaded, so the node boots the next time it is started: ${reason}`,
       );
     } finally {
-      await rm(memory, { force: true });
+      await rm(memoryFile, { force: true });
     }
   }
 
   /** Plugs the machine's interfaces into their switches, except for networks from which the node is disconnected. */
-  async #plugAll(machine: QemuMachine): Promise<void> {
+  async #plugInterfaces(machine: QemuMachine): Promise<void> {
     for (const [index, { network }] of this.description.interfaces.entries()) {
       const isCut = this.description.cut.includes(network);
       machine.ports[index]?.plugInto(isCut ? null : this.deps.networks.require(network).switch);
@@ -282,11 +280,11 @@ export class MachineNode {
     this.#exitRecorded = machine.ended.then(() => this.#recordExit(Date.now()));
   }
 
-  async #recordExit(at: number): Promise<void> {
+  async #recordExit(exitedAtMs: number): Promise<void> {
     // The guest writes its main program's exit code to this file. Without one, the machine counts as killed.
     const exitCodeText = await readFile(`${this.folder}/${machineFiles.end}`, 'utf8').catch(() => '');
     const exitCode = /^\d+\s*$/.test(exitCodeText) ? Number(exitCodeText) : sigkillExitCode;
-    await this.#store({ finished: new Date(at).toISOString(), exitCode });
+    await this.#store({ finished: new Date(exitedAtMs).toISOString(), exitCode });
     this.#machine = null;
     this.#isPaused = false;
     this.#emitEvent('die', { exitCode: String(exitCode) });
@@ -300,7 +298,7 @@ export class MachineNode {
   /** Applies a change to the description at once, and then writes it to disk. */
   async #store(change: Partial<StoredNode>): Promise<void> {
     this.description = { ...this.description, ...change };
-    await this.#serialiseWrite(() => writeMachineJson(`${this.folder}/node.json`, this.description));
+    await this.#writeExclusively(() => writeMachineJson(`${this.folder}/node.json`, this.description));
   }
 
   async #getOwnDisks(): Promise<MachineDisks> {

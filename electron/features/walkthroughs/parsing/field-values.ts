@@ -15,7 +15,7 @@ const allValues =
 
 /**
  * The possible values of fields: a fixed list, or any node or database of the lab. Other fields can contain any text.
- * The key is `PARENT.FIELD`, the last two field names of a condition's path, so `nodes.node-1.state` has the key
+ * The key is `PARENT.FIELD`, so the path `nodes.node-1.state`, in which `node-1` is an item of a list, has the key
  * `nodes.state`. A top-level field has an empty parent.
  */
 const possibleValues: Readonly<Record<string, readonly string[] | 'node' | 'database' | undefined>> = {
@@ -28,9 +28,9 @@ const possibleValues: Readonly<Record<string, readonly string[] | 'node' | 'data
     ...(['leader', 'voter', 'candidate', 'joining', 'active', 'standby', 'spare'] as const),
     ...(['frozen', 'unknown', 'gone', 'stopped', 'none'] as const),
   ),
-  ...assignToFields('database', 'databases.id warnings.database'),
-  ...assignToFields('node', 'nodes.name sync.node'),
-  ...assignToFields(
+  ...assignToKeys('database', 'databases.id warnings.database'),
+  ...assignToKeys('node', 'nodes.name sync.node'),
+  ...assignToKeys(
     'node',
     'quorum.leader replicas.leader replicas.node ports.node tunnels.from tunnels.to links.from links.to on.node warnings.node',
   ),
@@ -40,8 +40,8 @@ const getPossibleValues = (key: string, lab: ExpectedLab) =>
   key === 'warnings.code' ? listAllWarningCodes(lab) : possibleValues[key];
 
 /** Builds table entries that give the same value to each of the space-separated keys. */
-function assignToFields<T>(value: T, fields: string): Record<string, T> {
-  return Object.fromEntries(fields.split(' ').map((field) => [field, value]));
+function assignToKeys<T>(value: T, keys: string): Record<string, T> {
+  return Object.fromEntries(keys.split(' ').map((key) => [key, value]));
 }
 
 /**
@@ -70,52 +70,46 @@ interface Comparison {
 }
 
 /**
- * Follows a condition's path, such as `members[role=voter].node-2.status`, through the schema. All its fields must
- * exist.
- * @returns an object with these keys:
- * - `comparisons`: one for each filter in the path, such as `role=voter`, and the condition's own comparison.
- * - `end`: whether the path ends at a value, a list, an item (an object), or in a field without a schema (`any`).
- * - `field` and `key`: the schema and the key of the path's last field.
- * - `fields`: the fields that could follow the path.
+ * Follows a condition's path, such as `members[role=voter].node-2.status`, through the schema, and describes where it
+ * ends. Also collects the comparisons: each filter in the path, such as `role=voter`, and the condition's own. All
+ * fields of the path must exist.
  */
 function analysePath({ path, compare }: ViewCondition) {
   const comparisons: Comparison[] = [];
-  // The fields that can follow the previous segment, and the name of their parent.
-  let fields = conditionFields;
-  let parent = '';
-  // The last field of the path so far, with its key as `PARENT.FIELD`.
+  let childFields = conditionFields;
+  let parentName = '';
   let key = '';
   let field: ConditionField | undefined;
-  // What the path has reached so far. `any` is a field without a schema, below which nothing can be checked.
-  let end: 'value' | 'list' | 'item' | 'any' = 'item';
+  // An `item` is an object. `any` is a field without a schema, below which nothing can be checked.
+  let endsAt: 'value' | 'list' | 'item' | 'any' = 'item';
   for (const { name, where } of path) {
     // A segment after a list names one of its items.
-    if (end === 'list') end = 'item';
-    else if (end !== 'any') {
-      field = fields[name];
-      key = `${parent}.${name}`;
+    if (endsAt === 'list') endsAt = 'item';
+    else if (endsAt !== 'any') {
+      field = childFields[name];
+      key = `${parentName}.${name}`;
       // The schema of a list has `items`, and that of an object has `fields`. A plain value's schema is a string.
       const containerSchema =
         typeof field === 'object' ? (field as { items?: ConditionFields; fields?: ConditionFields }) : null;
-      if (field === 'any') end = 'any';
-      else if (containerSchema === null) end = 'value';
-      else end = containerSchema.items ? 'list' : 'item';
-      fields = containerSchema?.items ?? containerSchema?.fields ?? {};
-      parent = name;
+      if (field === 'any') endsAt = 'any';
+      else if (containerSchema === null) endsAt = 'value';
+      else endsAt = containerSchema.items ? 'list' : 'item';
+      childFields = containerSchema?.items ?? containerSchema?.fields ?? {};
+      parentName = name;
       for (const filter of where)
         comparisons.push({
           key: `${name}.${filter.key}`,
-          field: fields[filter.key],
+          field: childFields[filter.key],
           operator: '=',
           value: filter.value,
         });
     }
   }
-  if (compare !== null && end === 'value') comparisons.push({ ...compare, key, field });
-  return { comparisons, end, fields, key, field };
+  if (compare !== null && endsAt === 'value') comparisons.push({ ...compare, key, field });
+  return { comparisons, endsAt, childFields: childFields, lastFieldKey: key };
 }
 
-const answersAlwaysExists: ProblemText = [
+const answersFieldProblem: ProblemText = [
   '"answers" is always there.',
   'Write `answers.answers` to ask whether a node responds.',
 ];
@@ -126,14 +120,14 @@ const answersAlwaysExists: ProblemText = [
  */
 export function detectAlwaysTrue(condition: ViewCondition, lab: ExpectedLab): ProblemText | null {
   if (condition.compare !== null) return null;
-  const { end, key } = analysePath(condition);
+  const { endsAt, lastFieldKey: key } = analysePath(condition);
   const name = condition.path.at(-1)?.name ?? '';
-  if (key === 'nodes.answers' && end === 'item') return answersAlwaysExists;
-  if (end === 'list')
+  if (key === 'nodes.answers' && endsAt === 'item') return answersFieldProblem;
+  if (endsAt === 'list')
     return [`"${name}" is a list, which exists even if it is empty.`, 'Compare its length, e.g. with `>= 1` or `= 0`.'];
   const fieldValues = getPossibleValues(key, lab);
   const hasFixedValues = typeof fieldValues === 'object';
-  if (end === 'value' && hasFixedValues)
+  if (endsAt === 'value' && hasFixedValues)
     return [`"${name}" always has a value.`, `Compare it with one of these: ${fieldValues.join(', ')}.`];
   return null;
 }
@@ -145,28 +139,35 @@ export function detectAlwaysTrue(condition: ViewCondition, lab: ExpectedLab): Pr
  */
 export function detectNeverTrue(condition: ViewCondition, lab: ExpectedLab): ProblemText | null {
   const { path, compare } = condition;
-  const { comparisons, end, fields, key } = analysePath(condition);
+  const { comparisons, endsAt, childFields: childFields, lastFieldKey: key } = analysePath(condition);
   const name = path.at(-1)?.name ?? '';
   const root = path[0]?.name ?? '';
   if (['logical', 'tunnels'].includes(root) && lab.recipe !== null && lab.recipe.hasNetwork !== true)
     return [`${lab.recipe.title} has no logical network, so "${root}" is always empty.`];
-  const texts = [...path.flatMap((one) => [one.name, ...one.where.map(({ value }) => value)]), compare?.value ?? ''];
-  // Besides the names of nodes, `lab.nodes` lists the variables that the walkthrough's front matter defines under
-  // `find`, each with its `$`.
-  const unknownVariable = [...listShellVariables(texts.join(' '))].find((one) => !lab.nodes.includes(`$${one}`));
+  const texts = [
+    ...path.flatMap((segment) => [segment.name, ...segment.where.map(({ value }) => value)]),
+    compare?.value ?? '',
+  ];
+  // `lab.nodes` also lists the walkthrough's variables for nodes, each with its `$`. They are defined under `find` in
+  // the front matter.
+  const unknownVariable = [...listShellVariables(texts.join(' '))].find(
+    (variable) => !lab.nodes.includes(`$${variable}`),
+  );
   if (unknownVariable !== undefined && lab.recipe !== null)
     return [
       `$${unknownVariable} is not a name of \`find\`.`,
       'Saved outputs can only be used in the check of a command: `node-1$ COMMAND`.',
     ];
-  const setting = path[1]?.name === 'settings' && root === 'request' ? path[2]?.name : undefined;
-  if (setting !== undefined && lab.recipe?.parameters.some((one) => one.key === setting) === false)
-    return [`${lab.recipe.title} has no setting "${setting}".`];
-  if (key === 'nodes.answers' && end === 'item' && compare !== null) return answersAlwaysExists;
+  const settingKey = path[1]?.name === 'settings' && root === 'request' ? path[2]?.name : undefined;
+  if (settingKey !== undefined && lab.recipe?.parameters.some((parameter) => parameter.key === settingKey) === false)
+    return [`${lab.recipe.title} has no setting "${settingKey}".`];
+  if (key === 'nodes.answers' && endsAt === 'item' && compare !== null) return answersFieldProblem;
   // An object can only be compared to test whether it exists.
-  if (end === 'item' && compare !== null && !['true', 'false', 'none'].includes(compare.value))
-    return [`"${name}" has no value of its own.`, `Compare one of its fields: ${Object.keys(fields).join(', ')}.`];
-  return comparisons.map((one) => validateComparison(one, lab)).find((why) => why !== null) ?? null;
+  if (endsAt === 'item' && compare !== null && !['true', 'false', 'none'].includes(compare.value))
+    return [`"${name}" has no value of its own.`, `Compare one of its fields: ${Object.keys(childFields).join(', ')}.`];
+  return (
+    comparisons.map((comparison) => validateComparison(comparison, lab)).find((problem) => problem !== null) ?? null
+  );
 }
 
 /**
@@ -177,24 +178,30 @@ function validateComparison({ key, field, operator, value }: Comparison, lab: Ex
   const name = key.slice(key.indexOf('.') + 1);
   if (field === 'flag' && value.toLowerCase() === 'false')
     return [`"${name}" is true or missing, so it is never false.`, 'Compare it with `none`.'];
-  // Returns a list of the allowed values, or a kind of value (`number`, `node` or `database`), or undefined for any
-  // text.
-  const getAllowedKind = () => {
-    if (field === 'boolean' || field === 'flag') return ['true', 'false'];
-    return field === 'number' ? field : getPossibleValues(key, lab);
-  };
-  const kind = getAllowedKind();
-  const allowed = kind === 'database' ? lab.recipe?.databases.map(({ id }) => id) : kind;
+  const allowed = getAllowedValues(key, field, lab);
   if (allowed === 'number')
     return value === 'none' || /^-?\d+(?:\.\d+)?$/.test(value)
       ? null
       : [`"${name}" is a number, so it is never "${value}".`];
-  if (allowed !== undefined && /[<>]/.test(operator)) return [`"${name}" is not a number.`, 'Use `=` or `!=`.'];
+  const isOrderingOperator = /[<>]/.test(operator);
+  if (allowed !== undefined && isOrderingOperator) return [`"${name}" is not a number.`, 'Use `=` or `!=`.'];
   // `none` is a valid value for every field except a state, which is never missing.
   if (allowed === undefined || (value === 'none' && name !== 'state')) return null;
   if (allowed === 'node') return isAuxiliaryName(value, lab) ? null : validateNodeName(value, lab);
   if (includesIgnoringCase(allowed, value)) return null;
   return describeUnknownName(value, allowed, `"${name}" is never`);
+}
+
+/** Returns the values that a field allows: a list, any `number`, any `node`, or undefined if any text is allowed. */
+function getAllowedValues(
+  key: string,
+  field: ConditionField | undefined,
+  lab: ExpectedLab,
+): readonly string[] | 'number' | 'node' | undefined {
+  if (field === 'boolean' || field === 'flag') return ['true', 'false'];
+  if (field === 'number') return 'number';
+  const values = getPossibleValues(key, lab);
+  return values === 'database' ? lab.recipe?.databases.map(({ id }) => id) : values;
 }
 
 /**
@@ -204,8 +211,8 @@ function validateComparison({ key, field, operator, value }: Comparison, lab: Ex
 export function detectUnlikelyCondition(condition: ViewCondition, lab: ExpectedLab): ProblemText | null {
   const [root, item] = condition.path;
   if (root?.name === 'members' && item !== undefined && item.name !== '*') {
-    const why = validateNodeName(item.name, lab);
-    if (why !== null) return why;
+    const problem = validateNodeName(item.name, lab);
+    if (problem !== null) return problem;
   }
   for (const { key, value } of analysePath(condition).comparisons) {
     const usualFieldValues = usualValues[key];
@@ -222,4 +229,4 @@ export function detectUnlikelyCondition(condition: ViewCondition, lab: ExpectedL
 }
 
 const includesIgnoringCase = (allowed: readonly string[], value: string) =>
-  allowed.some((one) => one.toLowerCase() === value.toLowerCase());
+  allowed.some((allowedValue) => allowedValue.toLowerCase() === value.toLowerCase());

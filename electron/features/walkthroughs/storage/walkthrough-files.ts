@@ -24,12 +24,12 @@ const debounceMs = 100;
 export class WalkthroughFiles {
   constructor(
     private readonly recipes: RequestContext['recipes'],
-    private readonly folder = shippedWalkthroughsFolder,
+    private readonly shippedFolder = shippedWalkthroughsFolder,
   ) {}
 
   /** Returns the names of the shipped walkthroughs, in the order in which they are shown. */
   names(): Promise<readonly string[]> {
-    return listShippedWalkthroughs(this.folder);
+    return listShippedWalkthroughs(this.shippedFolder);
   }
 
   /**
@@ -37,7 +37,7 @@ export class WalkthroughFiles {
    * @throws LabError 'input/unknown' | 'input/invalid' if there is no such file
    */
   async read(name: string): Promise<WalkthroughFile> {
-    const path = await resolveWalkthroughPath(name, this.folder);
+    const path = await resolveWalkthroughPath(name, this.shippedFolder);
     const recipes = withBaseDirectory(this.recipes, dirname(path));
     const { walkthrough, problems, warnings } = readWalkthrough(await readWalkthroughText(path), recipes);
     return {
@@ -54,10 +54,10 @@ export class WalkthroughFiles {
 
   /** Calls `onFile` with the parsed file, and again after each change. Returns a function that stops watching. */
   watch(name: string, onFile: (file: WalkthroughFile) => void): () => void {
-    let timer: NodeJS.Timeout | null = null;
-    let isOpen = true;
+    let debounceTimer: NodeJS.Timeout | null = null;
+    let isWatching = true;
     let lastSentJson = '';
-    const read = async () => {
+    const readAndSend = async () => {
       const file = await this.read(name).catch((thrown: unknown): WalkthroughFile => {
         const { message } = toWireError(thrown);
         return {
@@ -67,37 +67,37 @@ export class WalkthroughFiles {
           commands: [],
         };
       });
-      // Discard the result if the file changed while it was read, because it may have been incomplete. The timer reads
-      // it again.
-      if (timer !== null) return;
-      const text = JSON.stringify(file);
-      if (isOpen && text !== lastSentJson) onFile(file);
-      lastSentJson = text;
+      // A pending timer means that the file changed while it was read, so the result may be incomplete. Discard it,
+      // since the timer reads the file again.
+      if (debounceTimer !== null) return;
+      const fileJson = JSON.stringify(file);
+      if (isWatching && fileJson !== lastSentJson) onFile(file);
+      lastSentJson = fileJson;
     };
-    const watching = resolveWalkthroughPath(name, this.folder).then((path) => {
-      if (!isOpen) return null;
+    const watcherPromise = resolveWalkthroughPath(name, this.shippedFolder).then((path) => {
+      if (!isWatching) return null;
       // Watch the folder instead of the file, because many editors replace the file.
-      return watch(dirname(path), { persistent: false }, (_event, changed) => {
-        if (changed !== null && changed !== basename(path)) return;
-        timer ??= setTimeout(() => {
-          timer = null;
-          void read();
+      return watch(dirname(path), { persistent: false }, (_event, changedFileName) => {
+        if (changedFileName !== null && changedFileName !== basename(path)) return;
+        debounceTimer ??= setTimeout(() => {
+          debounceTimer = null;
+          void readAndSend();
         }, debounceMs);
       }).on('error', () => undefined);
     });
-    // Read the file even if it cannot be watched, so that `read` reports what is wrong with it.
-    void watching.then(read, read);
+    // Read the file even if it cannot be watched, so that `onFile` learns what is wrong with it.
+    void watcherPromise.then(readAndSend, readAndSend);
     return () => {
-      isOpen = false;
-      if (timer !== null) clearTimeout(timer);
-      void watching.then((watcher) => watcher?.close()).catch(() => undefined);
+      isWatching = false;
+      if (debounceTimer !== null) clearTimeout(debounceTimer);
+      void watcherPromise.then((watcher) => watcher?.close()).catch(() => undefined);
     };
   }
 }
 
 /**
- * Lists every command that a walkthrough can run in a lab, for the user to confirm. Those of checks have `byItself`,
- * because they run without being started.
+ * Lists every command that a walkthrough can run in a lab, for the user to confirm. The commands of checks run
+ * automatically, whereas the user starts the others.
  */
 export function listRunnableCommands({ steps }: Walkthrough): WalkthroughFile['commands'] {
   return steps.flatMap(({ blocks }) => [

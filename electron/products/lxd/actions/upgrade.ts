@@ -15,15 +15,15 @@ import { withUndoCommands } from './action-helpers.ts';
 import { startLxdDaemon, stopDaemon } from './daemon.ts';
 
 /**
- * The line that an upgraded daemon logs while other members have an older version (lxd/daemon.go, LXD 5.0, Incus 6.0
- * and 7.0).
+ * The line that an upgraded daemon logs while it is blocked by members with an older version (lxd/daemon.go, LXD 5.0,
+ * Incus 6.0 and 7.0).
  */
-const waitingLogLine = 'Wait for other cluster nodes to upgrade their versions';
+const blockedLogLine = 'Wait for other cluster nodes to upgrade their versions';
 
 /**
  * Describes the two versions of LXD or Incus and the rolling upgrade between them. Upgrading a member replaces its
  * container by one with the next version and the same data volume. An upgraded member is blocked, i.e. serves no
- * requests, until all members are upgraded.
+ * requests, until all members are upgraded. The next version is the one that `ProductVersions` calls `current`.
  */
 export function describeLxdVersions(dialect: LxdDialect): ProductVersions {
   const blockedStatusNote =
@@ -33,31 +33,31 @@ export function describeLxdVersions(dialect: LxdDialect): ProductVersions {
   return {
     product: dialect.title,
     ...(dialect.kind === 'incus' ? { previous: '6.0', current: '7.0' } : { previous: '5.0.2', current: '5.0.2+git' }),
-    // Labs start with the previous version. The second image has the current one.
+    // Labs start with the previous version, so the current one needs a second image.
     secondImage: { version: 'current', image: `${dialect.kind}-next` },
     help: `Replaces the container by one with the next version and keeps the data. The member then waits until all others are upgraded, and serves no requests until then. ${blockedStatusNote}.`,
     listOutdatedNodes: ({ found, upgradedNodes = [] }) =>
       found.nodes.map(({ node }) => node).filter((node) => !upgradedNodes.includes(node)),
-    steps: (lab, outdatedNodes) => {
-      const isLastOutdated = outdatedNodes.every((node) => node === lab.node);
-      return [...planUpgrade(dialect, lab), ...(isLastOutdated ? [allServingStep(lab)] : [])];
+    steps: (actionRequest, outdatedNodes) => {
+      const isLastOutdated = outdatedNodes.every((node) => node === actionRequest.node);
+      return [...planUpgrade(dialect, actionRequest), ...(isLastOutdated ? [allServingStep(actionRequest)] : [])];
     },
   };
 }
 
 /**
- * Returns the step that follows the upgrade of the last member, which unblocks all others: it waits until every running
- * member serves requests. Stopped members are ignored, because the user skipped them with `force`.
+ * Returns the step that waits until every running member serves requests. It follows the upgrade of the last member,
+ * which unblocks all others. Stopped members are ignored, because the user skipped them with `force`.
  */
 function allServingStep({ found, node }: NodeActionRequest): Step {
-  const running = found.nodes
+  const runningNodes = found.nodes
     .filter((container) => container.state === 'running' || container.node === node)
     .map((container) => container.node);
   const unmet = (view: LabView) => {
-    const waiting = running.filter((name) => !listNodesServingApi(view).includes(name));
-    return waiting.length === 0
+    const notServingNodes = runningNodes.filter((name) => !listNodesServingApi(view).includes(name));
+    return notServingNodes.length === 0
       ? null
-      : `${formatList(waiting)} ${plural(waiting.length, 'serves', 'serve')} no requests yet`;
+      : `${formatList(notServingNodes)} ${plural(notServingNodes.length, 'serves', 'serve')} no requests yet`;
   };
   return {
     kind: 'wait',
@@ -74,15 +74,14 @@ function allServingStep({ found, node }: NodeActionRequest): Step {
  * volume, and starts a new container. If the container already has the next version, the plan only starts it and waits
  * for its daemon.
  */
-function planUpgrade(dialect: LxdDialect, lab: NodeActionRequest): readonly Step[] {
-  const { node } = lab;
-  const { request, nextImage, found, view, subnets } = lab;
+function planUpgrade(dialect: LxdDialect, actionRequest: NodeActionRequest): readonly Step[] {
+  const { node } = actionRequest;
+  const { request, nextImage, found, view, subnets } = actionRequest;
   if (nextImage === undefined) throw new LabError('internal', `There is no next image of ${dialect.title}.`);
-  assertHasDataVolume(lab, node);
-  const isUpgraded = lab.upgradedNodes?.includes(node) === true;
-  const isRetry = lab.isRetry === true;
-  if (!isRetry && lab.settings.force !== true) assertOthersRespond(lab, node);
-  // The new container takes over the data volume of the old one.
+  assertHasDataVolume(actionRequest, node);
+  const isUpgraded = actionRequest.upgradedNodes?.includes(node) === true;
+  const isRetry = actionRequest.isRetry === true;
+  if (!isRetry && actionRequest.settings.force !== true) assertOthersRespond(actionRequest, node);
   const nodeKind = { ...lxdNode(request, nextImage), takesOver: true };
   const addresses = getNodeAddresses(node, subnets);
   const otherNodeCount = found.nodes.length - 1;
@@ -95,7 +94,7 @@ function planUpgrade(dialect: LxdDialect, lab: NodeActionRequest): readonly Step
     commandsStep(
       'begun',
       otherNodeCount === 0 ? `Wait until ${node} responds` : `Wait until ${node} responds, or waits for the others`,
-      [[waitUntilReadyOrBlocked(dialect, node)]],
+      [[readyOrBlockedWaitCommand(dialect, node)]],
       { timeout: 90_000 },
     ),
   ];
@@ -136,7 +135,7 @@ function planUpgrade(dialect: LxdDialect, lab: NodeActionRequest): readonly Step
       nodes: [node],
       keepVolumes: true,
       // A rollback creates the container again, with the old image.
-      recreateOnUndo: [nodeSpec(request, addresses, lxdNode(request, lab.image))],
+      recreateOnUndo: [nodeSpec(request, addresses, lxdNode(request, actionRequest.image))],
     },
     ...startNextVersionSteps,
   ];
@@ -149,27 +148,27 @@ function planUpgrade(dialect: LxdDialect, lab: NodeActionRequest): readonly Step
  */
 function assertOthersRespond({ found, view, upgradedNodes = [] }: ActionRequest, node: string): void {
   if (view === null) return;
-  const unresponsive = found.nodes
+  const unresponsiveNodes = found.nodes
     .map((foundNode) => foundNode.node)
     .filter((name) => name !== node && !upgradedNodes.includes(name) && !listNodesServingApi(view).includes(name));
-  if (unresponsive.length === 0) return;
-  const names = formatList(unresponsive);
+  if (unresponsiveNodes.length === 0) return;
+  const unresponsiveNames = formatList(unresponsiveNodes);
   throw new LabError(
     'input/invalid',
-    `${names} ${plural(unresponsive.length, 'does', 'do')} not respond. ${node} would wait for the upgrade of ${names} and serve no requests until then.`,
+    `${unresponsiveNames} ${plural(unresponsiveNodes.length, 'does', 'do')} not respond. ${node} would wait for the upgrade of ${unresponsiveNames} and serve no requests until then.`,
     {
       field: 'settings.force',
-      fix: `Start ${names} first, or remove lost members by force. To upgrade ${node} anyway, turn on Force (\`--set force=true\`).`,
+      fix: `Start ${unresponsiveNames} first, or remove lost members by force. To upgrade ${node} anyway, turn on Force (\`--set force=true\`).`,
     },
   );
 }
 
 /**
- * Builds the command that waits until the daemon is ready or is waiting for the upgrade of the others. It prints
- * `ready` or that log line.
+ * Builds the command that waits until the daemon is ready, or is blocked until the others are upgraded. It prints
+ * `ready` or `blockedLogLine`.
  */
-function waitUntilReadyOrBlocked({ admin, log }: LxdDialect, node: string): NodeCommand {
-  const script = `until ${admin.join(' ')} waitready --timeout=1 2>/dev/null && echo ready || grep -m 1 '${waitingLogLine}' ${log}; do sleep 0.2; done`;
+function readyOrBlockedWaitCommand({ admin, log }: LxdDialect, node: string): NodeCommand {
+  const script = `until ${admin.join(' ')} waitready --timeout=1 2>/dev/null && echo ready || grep -m 1 '${blockedLogLine}' ${log}; do sleep 0.2; done`;
   return on(node, 'bash', '-c', script);
 }
 

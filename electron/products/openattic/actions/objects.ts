@@ -1,4 +1,5 @@
 import { commandsStep, on } from '../../../core/recipes/commands.ts';
+import type { ActionRequest } from '../../../core/recipes/lab.ts';
 import { nodeAction } from '../../../core/recipes/recipe.ts';
 import { getOpenatticHostName } from '../hosts.ts';
 import { storageMenuGroup, sizeParameter, objectNameParameter, readObjectName } from './parameters.ts';
@@ -6,6 +7,11 @@ import { resolveNodeSetting } from '../../../core/recipes/resolve-node-setting.t
 
 /** Each pool and volume belongs to one host, its owner. `oaconfig` forwards a command to that host. */
 const forwardingHelp = 'The command is given on this node, and carried out by the owner.';
+
+/** @throws LabError if the request's object name is invalid */
+function checkObjectName(actionRequest: ActionRequest): void {
+  readObjectName(actionRequest);
+}
 
 /** The action that creates a storage pool on any openATTIC host, from any node. */
 export const createPoolAction = nodeAction({
@@ -28,7 +34,7 @@ export const createPoolAction = nodeAction({
       },
     ],
   },
-  check: (actionRequest) => void readObjectName(actionRequest),
+  check: checkObjectName,
   plan: (actionRequest) => {
     const owner = resolveNodeSetting(actionRequest, 'owner');
     const args = [
@@ -94,7 +100,7 @@ export const deleteStorageObjectAction = nodeAction({
     ],
     loses: 'Everything in it.',
   },
-  check: (actionRequest) => void readObjectName(actionRequest),
+  check: checkObjectName,
   plan: (actionRequest) => {
     const args = [String(actionRequest.settings['kind']), 'delete', readObjectName(actionRequest)];
     return [

@@ -23,22 +23,18 @@ export interface DataReplacement {
 const timeoutMs = 180_000;
 const [newFolder, oldFolder] = [`${postgresDataFolder}.new`, `${postgresDataFolder}.old`];
 
-/**
- * Plans the replacement with `pg_basebackup` from the primary at `host`. The old data is only deleted once a server
- * runs on the new data.
- */
-export function planBaseBackupReplacement(node: string, host: string): DataReplacement {
+/** Plans the replacement with `pg_basebackup`. The old data is only deleted once a server runs on the new data. */
+export function planBaseBackupReplacement(node: string, primaryHost: string): DataReplacement {
   const removeFolders = (...folders: readonly string[]) => asPostgres(node, 'rm', '-rf', ...folders);
-  const shell = (line: string) => asPostgres(node, 'sh', '-c', line);
+  const shellCommand = (line: string) => asPostgres(node, 'sh', '-c', line);
   const stopCommand = `${postgresBinFolder}/pg_ctl stop --pgdata=${postgresDataFolder} --mode=immediate`;
-  // If the action fails, `undo` runs without asking the user, and every failure of `undo` is reported.
   const rollbackOptions = { undoAtOnce: true, nothingToUndo: () => false, timeout: timeoutMs } as const;
   return {
     prepare: [
       commandsStep(
         'copy',
         `Copy the database to ${node}`,
-        [[removeFolders(newFolder, oldFolder), baseBackupCommand(node, host, newFolder)]],
+        [[removeFolders(newFolder, oldFolder), baseBackupCommand(node, primaryHost, newFolder)]],
         {
           ...rollbackOptions,
           undo: [removeFolders(newFolder)],
@@ -51,14 +47,14 @@ export function planBaseBackupReplacement(node: string, host: string): DataRepla
         `Start ${node} with the copy`,
         [
           [
-            shell(`mv -T ${postgresDataFolder} ${oldFolder} && mv -T ${newFolder} ${postgresDataFolder}`),
+            shellCommand(`mv -T ${postgresDataFolder} ${oldFolder} && mv -T ${newFolder} ${postgresDataFolder}`),
             startServer(node),
           ],
         ],
         {
           ...rollbackOptions,
           undo: [
-            shell(
+            shellCommand(
               `test ! -d ${oldFolder} || { ${stopCommand}; rm -rf ${postgresDataFolder} && mv -T ${oldFolder} ${postgresDataFolder}; }`,
             ),
           ],
@@ -70,31 +66,36 @@ export function planBaseBackupReplacement(node: string, host: string): DataRepla
 }
 
 /**
- * Plans the replacement with `pg_rewind` from the primary at `host`.
+ * Plans the replacement with `pg_rewind`.
  * @param copyCommand the command that copies everything instead, which is suggested if `pg_rewind` fails
  */
 export function planRewindReplacement(
   node: string,
-  host: string,
+  primaryHost: string,
   { isStopped, copyCommand }: { readonly isStopped: boolean; readonly copyCommand: string },
 ): DataReplacement {
-  const explain = (output: string) => {
+  const explainRewindFailure = (output: string) => {
     const reason = /pg_rewind: error: (.*)/.exec(output)?.[1];
     return reason === undefined ? null : { message: `pg_rewind cannot repair ${node}: ${reason}.`, fix: copyCommand };
   };
-  const dryRunStep = commandsStep('try', 'Try pg_rewind without changes', [[rewindCommand(node, host, '--dry-run')]], {
-    explainFailure: explain,
-  });
+  const dryRunStep = commandsStep(
+    'try',
+    'Try pg_rewind without changes',
+    [[rewindCommand(node, primaryHost, '--dry-run')]],
+    {
+      explainFailure: explainRewindFailure,
+    },
+  );
   return {
     prepare: [],
     replace: [
-      // Skip the dry run for a server that was already stopped. A dry run refuses a server that has crashed, and there
-      // is no running state to roll back to.
+      // Skip the dry run if the server was stopped before the action. The server may have crashed, in which case a dry
+      // run refuses it. A rollback would also have no server to restart.
       ...(isStopped ? [] : [dryRunStep]),
       // This step cannot be rolled back or cancelled, because a server must not start on partly rewound data.
-      commandsStep('rejoin', `Rewind and start ${node}`, [[rewindCommand(node, host), startServer(node)]], {
+      commandsStep('rejoin', `Rewind and start ${node}`, [[rewindCommand(node, primaryHost), startServer(node)]], {
         timeout: timeoutMs,
-        explainFailure: explain,
+        explainFailure: explainRewindFailure,
         noWayBack: { mustFinish: true },
       }),
     ],
@@ -121,7 +122,8 @@ export async function findRewindObstacle(
   if (fork.isTwin === true || (hasSameTimelineNumber && forksBeforeCurrentTimeline))
     return `it has its own timeline ${getCurrentTimeline(replicaState)}, and ${primary.node} has another one with that number`;
   if (fork.mayBeTwin === true) return `it has no write-ahead log in common with ${primary.node} any more`;
-  // The rewound server replays the primary's WAL from the fork, or from its own end if that comes earlier.
+  // The rewound server needs the primary's WAL from the fork on. If the server's own WAL ends before the fork, it needs
+  // the primary's from that end on.
   const neededPosition = endsBeforeFork(replicaState, fork) ? (replicaState.end ?? fork.position) : fork.position;
   const [oldestSegment] = await listWalSegments(operator, primary);
   return oldestSegment !== undefined && oldestSegment.begin > neededPosition

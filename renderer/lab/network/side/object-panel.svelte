@@ -26,10 +26,10 @@
     /** The id of the switch, router or port. Another object needs a new instance of this component. */
     id: string;
     actions: ActionTasks;
-    onTry: (node: string, command: string) => void;
-    onBreak: (node: string) => void;
+    onRunCommand: (node: string, command: string) => void;
+    onBreakNode: (node: string) => void;
   }
-  let { id, actions, onTry, onBreak }: Props = $props();
+  let { id, actions, onRunCommand, onBreakNode }: Props = $props();
 
   const lab = getLab();
   const network = getNetwork();
@@ -37,18 +37,19 @@
   let showsFlows = $state(false);
 
   const shownNetwork = $derived(network.shown);
-  /** Its `owner` is a switch or router, and its `port` is null if the object is the owner itself. */
+  /** For a port, `owner` is the switch or router that has it. Otherwise `owner` is the object itself. */
   const object = $derived(shownNetwork?.objects.get(id));
   const isLive = $derived(lab.past.shownTime === null);
   /** The path of the traced packet, by which the tables highlight the rows that it matched. */
-  const hops = $derived(isLive ? (network.trace.current?.hops ?? []) : []);
-  const addWorkload = $derived(lab.recipe?.actions.find((action) => action.id === 'add-workload'));
+  const traceHops = $derived(isLive ? (network.trace.current?.hops ?? []) : []);
+  const addWorkloadAction = $derived(lab.recipe?.actions.find((action) => action.id === 'add-workload'));
   /** The nodes on which the object's gateways are active. Breaking one of them makes a gateway fail over. */
   const gatewayNodes = $derived.by(() => {
     if (object?.kind !== 'router') return [];
     const routerPorts = object.port === null ? object.owner.ports : [object.port];
     const activeChassis = routerPorts.map(({ activeOn }) => activeOn);
-    return [...new Set(activeChassis.flatMap((chassis) => (chassis?.runs === true ? (chassis.node ?? []) : [])))];
+    const runningChassis = activeChassis.filter((chassis) => chassis?.runs === true);
+    return [...new Set(runningChassis.flatMap((chassis) => chassis?.node ?? []))];
   });
   /** The node on which to run the commands. Any member that can reach OVN's databases will do. */
   const commandNode = $derived(
@@ -65,8 +66,9 @@
   </PanelHead>
 {:else}
   {@const { kind, port } = object}
+  {@const isPort = port !== null}
   {@const name = getRowTitle(getNorthboundRow(object))}
-  {@const kindLabel = networkWords.kinds[port === null ? kind : (`${kind}Port` as const)]}
+  {@const kindLabel = networkWords.kinds[isPort ? (`${kind}Port` as const) : kind]}
   <PanelHead
     title={name}
     note={shownNetwork.northbound.answers ? kindLabel : `${kindLabel} · ${words.lastKnown}`}
@@ -74,12 +76,13 @@
   >
     {#if isLive}
       <div class="buttons">
-        {#if port === null}
+        {#if !isPort}
           <Button small icon={List} onclick={() => (showsFlows = true)}>{words.flows}</Button>
-          {#if kind === 'switch' && addWorkload !== undefined}
+          {#if kind === 'switch' && addWorkloadAction !== undefined}
             <Button
               small
-              onclick={() => actions.openDialog(addWorkload, null, { switch: getNbctlReference(shownNetwork, object) })}
+              onclick={() =>
+                actions.openDialog(addWorkloadAction, null, { switch: getNbctlReference(shownNetwork, object) })}
             >
               {words.addWorkload}
             </Button>
@@ -87,7 +90,7 @@
         {/if}
         {#each [['from', words.traceFrom], ['to', words.traceTo]] as const as [end, title] (end)}
           <!-- Offer the button only if this object can be that end of a trace. -->
-          {#if network.trace.endpoints[end].some((group) => group.ports.some((one) => one.id === id))}
+          {#if network.trace.endpoints[end].some((group) => group.ports.some((endpoint) => endpoint.id === id))}
             <Button
               small
               onclick={() => {
@@ -99,32 +102,38 @@
             </Button>
           {/if}
         {/each}
-        {#each gatewayNodes as gateway (gateway)}
-          <Button small icon={Zap} onclick={() => onBreak(gateway)}>{words.breakNode(gateway)}</Button>
+        {#each gatewayNodes as gatewayNode (gatewayNode)}
+          <Button small icon={Zap} onclick={() => onBreakNode(gatewayNode)}>{words.breakNode(gatewayNode)}</Button>
         {/each}
       </div>
     {/if}
   </PanelHead>
   {#snippet details()}
     <Section title={words.details}>
-      {#each listRelatedObjects(shownNetwork, object) as other (other.id)}
+      {#each listRelatedObjects(shownNetwork, object) as relatedObject (relatedObject.id)}
         <p class="link">
-          <span class="dim">{other.role}</span><button onclick={() => network.select(other.id)}>{other.name}</button>
+          <span class="dim">{relatedObject.role}</span><button onclick={() => network.select(relatedObject.id)}>
+            {relatedObject.name}
+          </button>
         </p>
       {/each}
       <Facts facts={listNetworkObjectFacts(shownNetwork, object)} />
     </Section>
   {/snippet}
   <!-- A port has its details first. A switch or router has them last, after its tables. -->
-  {#if port !== null}{@render details()}{/if}
+  {#if isPort}{@render details()}{/if}
   {#each buildNetworkTables(shownNetwork, object) as table, index (`${index} ${table.title} ${table.note}`)}<Table
       {table}
-      {hops}
+      hops={traceHops}
     />{/each}
   {#if isLive && commandNode !== undefined}
-    <TryCommands node={commandNode} commands={listInspectCommands(shownNetwork, object, lab.recipe)} {onTry} />
+    <TryCommands
+      node={commandNode}
+      commands={listInspectCommands(shownNetwork, object, lab.recipe)}
+      onTry={onRunCommand}
+    />
   {/if}
-  {#if port === null}{@render details()}{/if}
+  {#if !isPort}{@render details()}{/if}
   {#if showsFlows}<FlowsDialog {id} {name} onClose={() => (showsFlows = false)} />{/if}
 {/if}
 

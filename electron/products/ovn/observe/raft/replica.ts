@@ -40,8 +40,7 @@ export interface RaftReplicaFacts {
 
 /**
  * Combines the facts about a Raft server into the `Replica` that Quorate shows. If the server does not respond, the
- * replica has the last known values, `answers` is false, and `kind` is the reason: `frozen` or `gone` from the engine,
- * `stopped` from the node, otherwise `unknown`.
+ * replica has the last known values, and its `kind` gives the reason.
  */
 export function buildRaftReplica(facts: RaftReplicaFacts): Replica {
   const { node, row, status, answers } = facts;
@@ -50,7 +49,6 @@ export function buildRaftReplica(facts: RaftReplicaFacts): Replica {
     if (id === 'self') return node;
     return servers.find((server) => server.id === id)?.node ?? null;
   };
-  // Without a replica, the fields that come from the row are null.
   const hasReplica = row !== null && !facts.hasLeftCluster;
   const address = status?.address ?? null;
   const isCut = address !== null && facts.detached.includes(parseRaftHost(address));
@@ -72,14 +70,7 @@ export function buildRaftReplica(facts: RaftReplicaFacts): Replica {
     log: status?.log ?? null,
     notCommitted: status?.notCommitted ?? null,
     connections: status?.connections ?? [],
-    // The peers are the servers with a working connection: `->03a5` and `<-03a5` work, `(->03a5)` does not.
-    ...(status === null || status.servers.length === 0
-      ? {}
-      : {
-          peers: [
-            ...new Set(status.connections.filter((token) => !token.startsWith('(')).map((token) => token.slice(2))),
-          ],
-        }),
+    ...(status === null || status.servers.length === 0 ? {} : { peers: listConnectedServerIds(status) }),
     servers,
     source: '_Server and ovn-appctl cluster/status',
     observedAt: facts.lastAnswerAt,
@@ -91,9 +82,14 @@ export function buildRaftReplica(facts: RaftReplicaFacts): Replica {
   };
 }
 
+/** Lists the ids of the servers with a working connection: `->03a5` and `<-03a5` work, `(->03a5)` does not. */
+function listConnectedServerIds({ connections }: ClusterStatus): string[] {
+  return [...new Set(connections.filter((token) => !token.startsWith('(')).map((token) => token.slice(2)))];
+}
+
 /**
  * Returns the role as OVSDB prints it. If the row of `_Server` contradicts the status, the row wins because it is
- * newer. OVSDB calls the server of a stand-by member a `relay`. It is returned as `stand-by`, the product's own term.
+ * newer. The one exception is OVSDB's `relay`, which is returned as `stand-by`, MicroOVN's term for such a member.
  */
 function getRole({ row, status, answers, hasLeftCluster, memberRole }: RaftReplicaFacts): string | null {
   // A server without a replica has no role. If it does not respond, its role in the list of members is shown.

@@ -20,9 +20,9 @@ export interface ConfigurationRepair {
   readonly isPerNode?: true;
 }
 
-const buildNodeCause = (node: string, predicate: string): Omit<ConfigurationRepair, 'name' | 'command'> => ({
-  cause: `${node} ${predicate}`,
-  subject: { node, phrase: predicate },
+const buildNodeCause = (node: string, phrase: string): Omit<ConfigurationRepair, 'name' | 'command'> => ({
+  cause: `${node} ${phrase}`,
+  subject: { node, phrase },
 });
 
 /** A repair that can also be applied to a CIB document, so that its effect can be simulated. */
@@ -32,10 +32,10 @@ export interface CibRepair extends ConfigurationRepair {
 }
 
 /**
- * The names that are not treated as differences: those that Pacemaker, OVN's agent or the recipe set themselves, and
- * `no-quorum-policy`, which has a warning of its own.
+ * The names of settings that do not count as differences. Pacemaker, OVN's resource agent or the recipe set them,
+ * except for `no-quorum-policy`, which has a warning of its own. `stonith-enabled` is checked separately.
  */
-const ignoredNames = [
+const ignoredSettingNames = [
   ...['have-watchdog', 'dc-version', 'cluster-infrastructure', 'cluster-name', 'last-lrm-refresh', 'dc-deadtime'],
   ...['OVN_REPL_INFO', 'no-quorum-policy', 'stonith-enabled', 'notify', 'promotable'],
 ];
@@ -44,9 +44,9 @@ const ignoredNames = [
  * Lists the differences between a whole `<cib>` (xml/pacemaker-3.9.rng) and that of a new lab, each with its repair.
  * This function does not decide which differences block a failover: a simulation with each repair shows that. The
  * commands are those of pcs 0.11.
- * @param addresses the ids of the IP address resources, which have to run on the node of the promoted server
+ * @param addressResourceIds the IP address resources, which have to run on the node of the promoted server
  */
-export function findCibRepairs(cib: Element, addresses: readonly string[]): readonly CibRepair[] {
+export function findCibRepairs(cib: Element, addressResourceIds: readonly string[]): readonly CibRepair[] {
   const configuration = xmlChild(cib, 'configuration');
   const repairs = [
     ...findFencingRepairs(configuration),
@@ -54,16 +54,16 @@ export function findCibRepairs(cib: Element, addresses: readonly string[]): read
     ...findResourceOptionRepairs(configuration),
     ...findNodeAttributeRepairs(configuration),
     ...findHealthRepairs(cib),
-    ...findConstraintRepairs(configuration, addresses),
+    ...findConstraintRepairs(configuration, addressResourceIds),
     ...findFailureRepairs(cib),
   ];
   // Merge the repairs that share a command, because one command can revert several things, e.g. all bans of a resource.
   const isFirstWithItsCommand = (repair: CibRepair) =>
     repairs.find(({ command }) => command === repair.command) === repair;
-  return repairs.filter(isFirstWithItsCommand).map((first) => {
-    const withSameCommand = repairs.filter(({ command }) => command === first.command);
-    const cause = [...new Set(withSameCommand.map((one) => one.cause))].join(', ');
-    return { ...first, cause, apply: () => withSameCommand.forEach((one) => one.apply()) };
+  return repairs.filter(isFirstWithItsCommand).map((firstRepair) => {
+    const repairsWithSameCommand = repairs.filter(({ command }) => command === firstRepair.command);
+    const cause = [...new Set(repairsWithSameCommand.map((repair) => repair.cause))].join(', ');
+    return { ...firstRepair, cause, apply: () => repairsWithSameCommand.forEach((repair) => repair.apply()) };
   });
 }
 
@@ -76,25 +76,33 @@ export function appendXmlElement(parent: Element, name: string, attributes: Read
   return element;
 }
 
-const createRemover = (element: Element) => () => void element.parentNode?.removeChild(element);
+function removeElement(element: Element): void {
+  element.parentNode?.removeChild(element);
+}
 
-/** Lists the name-value pairs in the children of `parent` whose tag name is `setTag`, e.g. `meta_attributes`. */
-const listPairs = (parent: Element | null, setTag: string) =>
+const createRemover = (element: Element) => () => removeElement(element);
+
+/** Lists the settings (`<nvpair>`) in the children of `parent` whose tag name is `setTag`, e.g. `meta_attributes`. */
+const listSettings = (parent: Element | null, setTag: string) =>
   xmlChildren(parent, setTag)
-    .flatMap((one) => xmlChildren(one, 'nvpair'))
+    .flatMap((set) => xmlChildren(set, 'nvpair'))
     .map((element) => ({ element, name: xmlAttribute(element, 'name'), value: xmlAttribute(element, 'value') }));
 
-const isUserSetting = ({ name }: { readonly name: string }) => !ignoredNames.includes(name);
+const isUserSetting = ({ name }: { readonly name: string }) => !ignoredSettingNames.includes(name);
 
 /** Returns the repair that turns fencing off. Fencing is on unless it is explicitly turned off. */
 function findFencingRepairs(configuration: Element | null): readonly CibRepair[] {
   const clusterOptions = xmlChild(configuration, 'crm_config');
   const name = 'stonith-enabled';
-  const pair = listPairs(clusterOptions, 'cluster_property_set').find((one) => one.name === name);
+  const fencingSetting = listSettings(clusterOptions, 'cluster_property_set').find((setting) => setting.name === name);
   const propertySet = xmlChild(clusterOptions, 'cluster_property_set');
-  if (propertySet === null || (pair !== undefined && !isTrueValue(pair.value))) return [];
+  const isFencingOff = fencingSetting !== undefined && !isTrueValue(fencingSetting.value);
+  if (propertySet === null || isFencingOff) return [];
   const apply = () =>
-    (pair?.element ?? appendXmlElement(propertySet, 'nvpair', { id: name, name })).setAttribute('value', 'false');
+    (fencingSetting?.element ?? appendXmlElement(propertySet, 'nvpair', { id: name, name })).setAttribute(
+      'value',
+      'false',
+    );
   const cause = 'fencing is on (stonith-enabled), but no fence device works';
   return [{ name, cause, command: 'pcs property set stonith-enabled=false', apply }];
 }
@@ -103,7 +111,7 @@ function findFencingRepairs(configuration: Element | null): readonly CibRepair[]
  * Returns a repair that unsets each cluster property that the user has set. `maintenance-mode=false` is no difference.
  */
 function findPropertyRepairs(configuration: Element | null): readonly CibRepair[] {
-  return listPairs(xmlChild(configuration, 'crm_config'), 'cluster_property_set')
+  return listSettings(xmlChild(configuration, 'crm_config'), 'cluster_property_set')
     .filter(isUserSetting)
     .filter(({ name, value }) => name !== 'maintenance-mode' || isTrueValue(value))
     .map(({ element, name, value }) => ({
@@ -120,12 +128,12 @@ function findResourceOptionRepairs(configuration: Element | null): readonly CibR
     xmlDescendants(xmlChild(configuration, 'resources'), kind),
   );
   const resourceRepairs = resources.flatMap((resource) =>
-    listPairs(resource, 'meta_attributes')
+    listSettings(resource, 'meta_attributes')
       .filter(isUserSetting)
       .map(({ element, name, value }) => {
         const id = xmlAttribute(resource, 'id');
-        // For a clone, `pcs resource enable` and `manage` are given the resource inside it. They then change both that
-        // resource and the clone.
+        // For a clone, `pcs resource enable` and `manage` take the resource inside it, and change both that resource
+        // and the clone.
         const primitiveId =
           resource.tagName === 'clone' ? xmlAttribute(xmlChild(resource, 'primitive'), 'id') || id : id;
         let args = ['meta', id, `${name}=`];
@@ -135,7 +143,7 @@ function findResourceOptionRepairs(configuration: Element | null): readonly CibR
         return { name, cause: `${id} has ${name}=${value}`, command, apply: createRemover(element) };
       }),
   );
-  const defaultRepairs = listPairs(xmlChild(configuration, 'rsc_defaults'), 'meta_attributes').map(
+  const resourceDefaultRepairs = listSettings(xmlChild(configuration, 'rsc_defaults'), 'meta_attributes').map(
     ({ element, name, value }) => ({
       name,
       cause: `the resource defaults have ${name}=${value}`,
@@ -146,48 +154,50 @@ function findResourceOptionRepairs(configuration: Element | null): readonly CibR
       apply: createRemover(element),
     }),
   );
-  return [...resourceRepairs, ...defaultRepairs];
+  return [...resourceRepairs, ...resourceDefaultRepairs];
 }
 
 /**
  * Returns a repair for each permanent attribute of a node. `standby` and `maintenance` only count while they are on.
  */
 function findNodeAttributeRepairs(configuration: Element | null): readonly CibRepair[] {
-  return xmlChildren(xmlChild(configuration, 'nodes'), 'node').flatMap((one) => {
-    const node = xmlAttribute(one, 'uname');
-    return listPairs(one, 'instance_attributes').flatMap(({ element, name, value }): readonly CibRepair[] => {
-      const isStandbyOrMaintenance = name === 'standby' || name === 'maintenance';
-      if (isStandbyOrMaintenance && !isTrueValue(value)) return [];
-      return [
-        {
-          name,
-          ...buildNodeCause(node, isStandbyOrMaintenance ? `is in ${name}` : `has the attribute ${name}=${value}`),
-          command: formatShellLine([
-            'pcs',
-            'node',
-            ...(isStandbyOrMaintenance ? [`un${name}`, node] : ['attribute', node, `${name}=`]),
-          ]),
-          ...(name === 'standby' ? { remedy: actionRemedy('unstandby', node) } : {}),
-          isPerNode: true,
-          apply: createRemover(element),
-        },
-      ];
-    });
+  return xmlChildren(xmlChild(configuration, 'nodes'), 'node').flatMap((nodeElement) => {
+    const node = xmlAttribute(nodeElement, 'uname');
+    return listSettings(nodeElement, 'instance_attributes').flatMap(
+      ({ element, name, value }): readonly CibRepair[] => {
+        const isStandbyOrMaintenance = name === 'standby' || name === 'maintenance';
+        if (isStandbyOrMaintenance && !isTrueValue(value)) return [];
+        return [
+          {
+            name,
+            ...buildNodeCause(node, isStandbyOrMaintenance ? `is in ${name}` : `has the attribute ${name}=${value}`),
+            command: formatShellLine([
+              'pcs',
+              'node',
+              ...(isStandbyOrMaintenance ? [`un${name}`, node] : ['attribute', node, `${name}=`]),
+            ]),
+            ...(name === 'standby' ? { remedy: actionRemedy('unstandby', node) } : {}),
+            isPerNode: true,
+            apply: createRemover(element),
+          },
+        ];
+      },
+    );
   });
 }
 
 /** Lists the state of each node, with its transient attributes, which exist until the node leaves the cluster. */
 const listNodeStates = (cib: Element) =>
-  xmlChildren(xmlChild(cib, 'status'), 'node_state').map((state) => ({
-    state,
-    node: xmlAttribute(state, 'uname'),
-    pairs: listPairs(xmlChild(state, 'transient_attributes'), 'instance_attributes'),
+  xmlChildren(xmlChild(cib, 'status'), 'node_state').map((stateElement) => ({
+    stateElement,
+    node: xmlAttribute(stateElement, 'uname'),
+    transientAttributes: listSettings(xmlChild(stateElement, 'transient_attributes'), 'instance_attributes'),
   }));
 
 /** Returns a repair for each transient attribute that can keep resources off a node: its health, or a standby. */
 function findHealthRepairs(cib: Element): readonly CibRepair[] {
-  return listNodeStates(cib).flatMap(({ node, pairs }) =>
-    pairs
+  return listNodeStates(cib).flatMap(({ node, transientAttributes }) =>
+    transientAttributes
       .filter(({ name }) => name.startsWith('#health') || name === 'standby')
       .map(({ element, name, value }) => ({
         name,
@@ -200,29 +210,32 @@ function findHealthRepairs(cib: Element): readonly CibRepair[] {
 }
 
 /**
- * Returns the repairs that delete constraints which the recipe did not create, and restore its colocation if that is
- * missing.
+ * Returns the repairs that delete constraints which the recipe did not create, and that add the recipe's colocation
+ * constraints if they are missing.
  */
-function findConstraintRepairs(configuration: Element | null, addresses: readonly string[]): readonly CibRepair[] {
-  const parent = xmlChild(configuration, 'constraints');
-  if (parent === null) return [];
+function findConstraintRepairs(
+  configuration: Element | null,
+  addressResourceIds: readonly string[],
+): readonly CibRepair[] {
+  const constraintsSection = xmlChild(configuration, 'constraints');
+  if (constraintsSection === null) return [];
   const constraintElements = ['rsc_location', 'rsc_colocation', 'rsc_order', 'rsc_ticket'].flatMap((kind) =>
-    xmlChildren(parent, kind),
+    xmlChildren(constraintsSection, kind),
   );
   const hasAttributes = (element: Element, values: Readonly<Record<string, string>>) =>
     Object.entries(values).every(([name, value]) => xmlAttribute(element, name) === value);
-  const colocationAttributes = (rsc: string) => ({
-    rsc,
+  const colocationAttributes = (addressId: string) => ({
+    rsc: addressId,
     'with-rsc': ovndbClone,
     'with-rsc-role': 'Promoted',
     score: 'INFINITY',
   });
   // The recipe creates two constraints per address: stay with the promoted server, and start after the promotion.
   const isRecipeConstraint = (element: Element) =>
-    addresses.some(
-      (address) =>
-        hasAttributes(element, colocationAttributes(address)) ||
-        hasAttributes(element, { first: ovndbClone, 'first-action': 'promote', then: address }),
+    addressResourceIds.some(
+      (addressId) =>
+        hasAttributes(element, colocationAttributes(addressId)) ||
+        hasAttributes(element, { first: ovndbClone, 'first-action': 'promote', then: addressId }),
     );
   const addedConstraintRepairs = constraintElements
     .filter((element) => !isRecipeConstraint(element))
@@ -238,24 +251,26 @@ function findConstraintRepairs(configuration: Element | null, addresses: readonl
         apply: createRemover(element),
       };
     });
-  const missingColocationRepairs = addresses
-    .filter((address) => !constraintElements.some((element) => hasAttributes(element, colocationAttributes(address))))
-    .map((address) => ({
+  const missingColocationRepairs = addressResourceIds
+    .filter(
+      (addressId) => !constraintElements.some((element) => hasAttributes(element, colocationAttributes(addressId))),
+    )
+    .map((addressId) => ({
       name: 'constraint',
-      cause: `no constraint keeps ${address} with the promoted server`,
-      command: `pcs constraint colocation add ${address} with Promoted ${ovndbClone} score=INFINITY --force`,
+      cause: `no constraint keeps ${addressId} with the promoted server`,
+      command: `pcs constraint colocation add ${addressId} with Promoted ${ovndbClone} score=INFINITY --force`,
       apply: () =>
-        void appendXmlElement(parent, 'rsc_colocation', {
-          id: `${address}-with-promoted`,
-          ...colocationAttributes(address),
+        void appendXmlElement(constraintsSection, 'rsc_colocation', {
+          id: `${addressId}-with-promoted`,
+          ...colocationAttributes(addressId),
         }),
     }));
   return [...addedConstraintRepairs, ...missingColocationRepairs];
 }
 
 /**
- * Returns the command that removes the constraints left by moves and bans of a resource. The action `clear` only clears
- * the database resource, so it is offered as a remedy for that resource alone.
+ * Returns the command that removes the constraints left by moves and bans of a resource. Quorate's action `clear` only
+ * clears the database resource, so only that resource also gets a remedy.
  */
 export const buildClearRepair = (resource: string): Pick<ConfigurationRepair, 'command' | 'remedy'> => ({
   command: `pcs resource clear ${resource}`,
@@ -267,12 +282,14 @@ export const buildClearRepair = (resource: string): Pick<ConfigurationRepair, 'c
  * Pacemaker probes it again.
  */
 function findFailureRepairs(cib: Element): readonly CibRepair[] {
-  return listNodeStates(cib).flatMap(({ state, node, pairs }) =>
-    pairs.flatMap(({ element, name, value }): readonly CibRepair[] => {
+  return listNodeStates(cib).flatMap(({ stateElement, node, transientAttributes }) =>
+    transientAttributes.flatMap(({ element, name, value }): readonly CibRepair[] => {
       // The attribute is named e.g. `fail-count-ovndb_servers#monitor_10000`.
       const resource = /^fail-count-([^#]+)/.exec(name)?.[1];
       if (resource === undefined) return [];
-      const history = xmlDescendants(state, 'lrm_resource').filter((one) => xmlAttribute(one, 'id') === resource);
+      const historyElements = xmlDescendants(stateElement, 'lrm_resource').filter(
+        (entry) => xmlAttribute(entry, 'id') === resource,
+      );
       return [
         {
           name: 'failure',
@@ -280,7 +297,7 @@ function findFailureRepairs(cib: Element): readonly CibRepair[] {
           command: `pcs resource cleanup ${resource}`,
           remedy: actionRemedy('cleanup'),
           isPerNode: true,
-          apply: () => [element, ...history].forEach((one) => createRemover(one)()),
+          apply: () => [element, ...historyElements].forEach(removeElement),
         },
       ];
     }),

@@ -14,19 +14,19 @@ const serverCommandPrefix = `${appctlScript(debianOvnFolders)} ovsdb-server`;
 const haproxySettings = { address: 'haproxy' };
 
 /**
- * Returns a script that lets a backup replicate from the promoted node instead of the balancer. The balancer could
- * connect the backup to itself. The backup would then stop replicating, and Pacemaker would restart it without a
- * listener, which would end the trouble by chance.
+ * Returns a script that makes a backup replicate directly from the promoted node. Through the load balancer, a backup
+ * could connect to itself and stop replicating. Pacemaker would then restart it without a listener, and so end the
+ * trouble by chance.
  */
-function replicateDirectly(id: 'nb' | 'sb', port: number): string {
-  const database = `${appctlScript(debianOvnFolders, id)} ovsdb-server`;
-  return `${database}/set-active-ovsdb-server tcp:$leaderAddress:${port}\n${database}/connect-active-ovsdb-server`;
+function directReplicationScript(databaseId: 'nb' | 'sb', port: number): string {
+  const databaseCommandPrefix = `${appctlScript(debianOvnFolders, databaseId)} ovsdb-server`;
+  return `${databaseCommandPrefix}/set-active-ovsdb-server tcp:$leaderAddress:${port}\n${databaseCommandPrefix}/connect-active-ovsdb-server`;
 }
 
 /**
- * Troubles with network faults between the servers, and on the path from clients to the promoted one. In each, `stage`
- * causes the fault, `margin` or `headline` is the expected result, and `sequel` lists further checks. Nodes are named
- * by role: `leader` is the promoted node, `follower` and `other` are the backups, and `entry` is the load balancer.
+ * Troubles with network faults between the servers, and between clients and the promoted server. Nodes are named by
+ * role: `leader` is the promoted node, `follower` and `other` are the two backups (together `followers`), and `entry`
+ * is the load balancer.
  */
 export const pacemakerNetworkTroubles: readonly Trouble[] = [
   marginTrouble({
@@ -47,6 +47,7 @@ export const pacemakerNetworkTroubles: readonly Trouble[] = [
     title: 'The promoted node is isolated',
     stage: [cutLinks('leader', 'followers')],
     headline: 'Cannot lose another node',
+    // The steps in `sequel` test whether the headline is true.
     sequel: [
       { writeOn: ['followers'], failOn: ['leader'] },
       { on: 'leader', do: 'standby', refused: 'keep it from a quorum' },
@@ -88,7 +89,7 @@ export const pacemakerNetworkTroubles: readonly Trouble[] = [
     title: 'HAProxy also sends clients to backups, because its check only connects',
     settings: haproxySettings,
     stage: [
-      { on: 'followers', run: `${replicateDirectly('nb', 6641)}\n${replicateDirectly('sb', 6642)}` },
+      { on: 'followers', run: `${directReplicationScript('nb', 6641)}\n${directReplicationScript('sb', 6642)}` },
       // Whether a backup listens depends on the order in which the servers were started.
       { on: 'followers', run: `${serverCommandPrefix}/add-remote ptcp:6641` },
       { on: 'entry', run: "sed -i '/tcp-check/d' /etc/haproxy/haproxy.cfg && sv 2 haproxy" },
