@@ -70,13 +70,14 @@ export interface EngineNetworks {
   /** Lists the subnets of all the engine's networks, including those that Quorate did not create. */
   subnets(): Promise<readonly { readonly subnet: string; readonly name: string }[]>;
   /**
-   * Lists the networks of all labs in one request. Their `links` can be incomplete; `Engine.list` returns all of them.
+   * Lists the networks of all labs in one request. Their link faults can be incomplete; `Engine.list` returns all of
+   * them.
    */
   list(): Promise<readonly FoundNetwork[]>;
   /**
    * Captures the Ethernet frames from and to a node, before link faults are applied, until the stream is destroyed. The
-   * stream is multiplexed as in `commands/demux.ts`: stdout carries pcap data, and stderr the running total
-   * `N packets dropped by switch`. Only the engine for virtual machines implements it.
+   * stream multiplexes two channels, as Docker does for a command: stdout carries pcap data, and stderr the running
+   * total `N packets dropped by switch`. Only the engine for virtual machines implements it.
    */
   tap?(network: string, node: string): Promise<Readable | undefined>;
 }
@@ -87,7 +88,7 @@ export interface EngineNodes {
   create(spec: NodeSpec, signal: AbortSignal): Promise<string>;
   /**
    * Starts a node and resolves when its first process runs. Starting a running node succeeds.
-   * @param onCommand is notified of the additional engine calls that reapply the node's link faults
+   * @param onCommand is called for each command with which the engine reapplies the node's link faults
    */
   start(id: string, onCommand?: LinkChangeOptions['onCommand']): Promise<void>;
   /** SIGTERM, then SIGKILL after `graceSeconds`. */
@@ -96,8 +97,8 @@ export interface EngineNodes {
   pause(id: string): Promise<void>;
   unpause(id: string): Promise<void>;
   /**
-   * Removes the node, running or not, with its volumes. `keepVolumes` keeps those of `NodeSpec.volumes` for the next
-   * container.
+   * Removes the node, running or not, with its volumes. With `keepVolumes`, the volumes in `NodeSpec.volumes` remain
+   * for the container that replaces it.
    */
   remove(id: string, options?: { readonly keepVolumes?: boolean }): Promise<void>;
   /** Attaches the node to a network with this static address. Succeeds if it is already attached. */
@@ -121,16 +122,16 @@ export interface EngineVolumes {
 /** Stores the disks and volumes of a lab's nodes as named snapshots. */
 export interface EngineSnapshots {
   /**
-   * Begins a snapshot and stores `record`, which is opaque to the engine.
+   * Begins a snapshot.
+   * @param record the caller's description of the snapshot, which the engine stores without reading it
    * @throws LabError 'engine/conflict' when the name is taken
    */
   begin(snapshot: SnapshotId, record: string): Promise<void>;
   /** Saves the disk and the volumes of a node in any state. Its memory is not saved. */
   save(id: string, snapshot: SnapshotId, signal: AbortSignal): Promise<void>;
   /**
-   * Lists the snapshots of one lab or of all labs, including labs that no longer exist.
-   * @param options `measure`: also try to measure the size of their volumes, which can be slow. `onlyRecords`: the
-   *   caller needs no list of saved nodes (`FoundSnapshot.saved`), which is faster
+   * Lists the snapshots of one lab or of all labs, including labs that no longer exist. Measuring the size of their
+   * volumes can be slow. Skipping the list of their saved nodes is faster.
    */
   list(
     lab?: string,
@@ -139,8 +140,8 @@ export interface EngineSnapshots {
   /** Removes a snapshot. Nodes that were restored from it keep their disks. */
   remove(snapshot: SnapshotId): Promise<void>;
   /**
-   * Records that a snapshot operation has started or, with null, that it has finished. The marker is a volume of the
-   * lab and is removed with the lab.
+   * Sets a marker while a snapshot operation runs. Null clears the marker. It is stored as a volume of the lab, and is
+   * removed with the lab.
    */
   markOperation(snapshot: SnapshotId, operation: SnapshotOperation | null): Promise<void>;
 }
@@ -149,8 +150,8 @@ export interface EngineSnapshots {
 export interface LabListing {
   health(): Promise<EngineHealth>;
   /**
-   * Lists the nodes and networks that have Quorate's labels, for one lab or all labs. An unreachable engine is reported
-   * in `missing` instead of by an exception.
+   * Lists the nodes and networks that have Quorate's labels, for one lab or all labs. If an engine is unreachable, this
+   * does not throw, but says so in `FoundResources.missing`.
    */
   list(lab?: string): Promise<FoundResources>;
   /**
@@ -168,9 +169,9 @@ export interface LabListing {
 /**
  * A runtime on which labs run: Docker, Podman, Incus, LXD or QEMU. An engine knows nodes and networks but no products,
  * and never changes objects that lack Quorate's labels. Every call has a deadline or takes a signal, and fails with a
- * LabError `engine/*`. Removing an object that does not exist succeeds. A method is optional if it applies to only one
- * kind of engine. In contrast, `traits.unsupportedFeatures` lists features that the engine could offer but does not in
- * its present configuration.
+ * LabError `engine/*`. Removing an object that does not exist succeeds.
+ * A method that applies to only one kind of engine is optional. A feature that only the engine's present configuration
+ * lacks is listed in `traits.unsupportedFeatures`.
  */
 export interface Engine extends LabListing, NodeAccess {
   readonly traits: EngineTraits;
@@ -200,8 +201,8 @@ export interface Engines extends LabListing, NodeAccess {
   readonly networks: Pick<EngineNetworks, 'subnets' | 'list'>;
   readonly snapshots: Pick<EngineSnapshots, 'list'>;
   /**
-   * Returns the engine of a target (`EngineTarget.name`), by default the one that was discovered first. Connects to it
-   * if necessary.
+   * Returns the engine of a target (`EngineTarget.name`), and connects to it if necessary. Without a target, returns
+   * the default engine, which is the one that was discovered first.
    * @throws LabError 'input/unknown' | 'engine/*' with the field `on`
    */
   getByTarget(target?: string): Promise<Engine>;

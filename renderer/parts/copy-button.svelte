@@ -7,41 +7,41 @@
   /** A button that copies a text to the clipboard, and then shows a check mark. */
   interface Props {
     text: string;
-    /** The button's name, which says what is copied. It is shown as its label if `labelled` is set. */
+    /** Says what is copied. It is the accessible name, and with `showsLabel` also the visible label. */
     name?: string;
-    labelled?: boolean;
+    showsLabel?: boolean;
     small?: boolean;
   }
-  let { text, name = words.common.copy, labelled = false, small = true }: Props = $props();
-  let copied = $state(false);
+  let { text, name = words.common.copy, showsLabel = false, small = true }: Props = $props();
+  let isCopied = $state(false);
 
   // The check mark stays until the pointer or focus leaves the button.
   async function copy(): Promise<void> {
     await navigator.clipboard.writeText(text);
-    copied = true;
+    isCopied = true;
   }
-  const resetCopied = () => (copied = false);
+  const resetCopied = () => (isCopied = false);
 </script>
 
-{#if labelled}
+{#if showsLabel}
   <Button
     {small}
-    icon={copied ? Check : Copy}
+    icon={isCopied ? Check : Copy}
     onclick={() => void copy()}
     onblur={resetCopied}
     onpointerleave={resetCopied}
   >
-    {copied ? words.common.copied : name}
+    {isCopied ? words.common.copied : name}
   </Button>
 {:else}
   <Button
     kind="quiet"
     {small}
-    icon={copied ? Check : Copy}
-    name={copied ? words.common.copied : name}
+    icon={isCopied ? Check : Copy}
+    name={isCopied ? words.common.copied : name}
     onclick={() => void copy()}
     onblur={resetCopied}
     onpointerleave={resetCopied}
   />
 {/if}
-<span class="unseen" role="status">{copied ? words.common.copied : ''}</span>
+<span class="unseen" role="status">{isCopied ? words.common.copied : ''}</span>

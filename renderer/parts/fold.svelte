@@ -14,11 +14,11 @@
   let { title, count, open = false, children }: Props = $props();
 
   /**
-   * `isOpen` follows the `open` prop, and the user can toggle it. Deriving it through `beginsOpen` means that the
-   * user's choice is only overridden when the value of `open` really changes.
+   * `isOpen` follows the prop `open`, and the user can toggle it. The prop can be re-evaluated without changing.
+   * `memoisedOpen` filters that out, so that the user's choice lasts until the value really changes.
    */
-  const beginsOpen = $derived(open);
-  let isOpen = $derived(beginsOpen);
+  const memoisedOpen = $derived(open);
+  let isOpen = $derived(memoisedOpen);
 </script>
 
 {#if count > 0}

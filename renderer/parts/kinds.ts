@@ -4,13 +4,16 @@ import type { ReplicaKind } from '../../shared/model/database.ts';
 /** The kinds of role glyph (`glyph.svelte`), one for each state of a replica. */
 export type GlyphKind = ReplicaKind;
 
-/**
- * The kinds of status mark (`mark.svelte`) for verdicts and steps. In order, they are drawn as a check, a triangle, an
- * octagon, an arc, a dot and a square.
- */
-export type MarkKind = 'ok' | 'warn' | 'danger' | 'run' | 'todo' | 'stopped';
+/** The kinds of status mark (`mark.svelte`) for headlines and steps. */
+export type MarkKind =
+  | 'ok' // A check.
+  | 'warn' // A triangle.
+  | 'danger' // An octagon.
+  | 'run' // An arc.
+  | 'todo' // A dot.
+  | 'stopped'; // A square.
 
-/** An item of a menu. `separator` draws a line above it. */
+/** An item of a menu. */
 export interface MenuItem {
   readonly id: string;
   /** The title. It ends with "…" if a dialog follows. */
@@ -45,6 +48,6 @@ export type MenuEntry = MenuItem | SubMenu;
 /** The text above the items of a menu. */
 export interface MenuHead {
   readonly title: string;
-  /** Sentences without a full stop at the end. */
+  /** They have no full stop at the end. */
   readonly lines: readonly string[];
 }

@@ -8,10 +8,9 @@
   import type { ConfirmationQuestion } from '../lib/questions.svelte.ts';
 
   /**
-   * The confirmation dialog. It shows the question that `shell.questions` holds, and reports the user's response.
-   * A question's `go` and `keep` are the labels of the confirm and cancel buttons, and its `facts` are pairs of a label
-   * and a text. Its `option` is a checkbox, which has its own facts and note for when it is checked. A `risky` question
-   * gets other buttons, which can offer a safer alternative (`instead`).
+   * The confirmation dialog. It shows the question that `shell.questions` holds, and reports the user's response. A
+   * question can have a checkbox, whose own facts and note are shown while it is checked. A question with a `risk` gets
+   * other buttons, which can offer a safer alternative.
    */
   const shell = getShell();
   const question = $derived(shell.questions.currentQuestion);
@@ -20,8 +19,8 @@
    * The question for which the checkbox is checked. Storing the question instead of a flag makes the next one begin
    * unchecked.
    */
-  let checkedFor = $state.raw<ConfirmationQuestion | null>(null);
-  const isChecked = $derived(checkedFor !== null && checkedFor === question);
+  let checkedQuestion = $state.raw<ConfirmationQuestion | null>(null);
+  const isChecked = $derived(checkedQuestion !== null && checkedQuestion === question);
   const facts = $derived(isChecked ? question?.option?.facts : question?.facts);
   const note = $derived(isChecked ? question?.option?.note : question?.note);
 
@@ -49,9 +48,9 @@
   >
     {#if facts}
       <dl>
-        {#each facts as [kind, names], index (index)}
-          <dt>{kind}</dt>
-          <dd><RichText text={names} /></dd>
+        {#each facts as [label, text], index (index)}
+          <dt>{label}</dt>
+          <dd><RichText {text} /></dd>
         {/each}
       </dl>
     {/if}
@@ -61,7 +60,7 @@
         <input
           type="checkbox"
           checked={isChecked}
-          onchange={(event) => (checkedFor = event.currentTarget.checked ? question : null)}
+          onchange={(event) => (checkedQuestion = event.currentTarget.checked ? question : null)}
         />
         <span>{question.option.title}</span>
       </label>

@@ -14,7 +14,7 @@ export const describePromoter = (database: DatabaseView): string => `by ${databa
 
 /**
  * Describes a primary/standby database (one without votes) in two parts: its replicas, and what a failure would mean.
- * `phrases` has the product's own terms for active (primary) and backup (standby). Examples:
+ * It uses the product's own terms for active (primary) and backup (standby). Examples:
  * - `1 active, 1 of 2 backups in sync · promotion by hand`
  * - `1 active, 1 of 2 backups can take over · promotion by Pacemaker`
  * - `2 active · split`
@@ -22,21 +22,24 @@ export const describePromoter = (database: DatabaseView): string => `by ${databa
  */
 export function describeActivity(database: DatabaseView, { state, leaders, canLose }: Quorum): string {
   const phrases = getRolePhrases(database);
-  const active = phrases.active(leaders.length);
-  if (state === 'split') return `${active} · split`;
-  if (state === 'no-leader') return `${leaders.length === 0 ? phrases.none : active} · no writes`;
+  const activeText = phrases.active(leaders.length);
+  if (state === 'split') return `${activeText} · split`;
+  if (state === 'no-leader') return `${leaders.length === 0 ? phrases.none : activeText} · no writes`;
   const backupCount = database.replicas.filter(({ kind, answers }) => kind === 'standby' && answers).length;
   const syncedCount = listReplicatingBackups(database).length;
   const readyCount = listFailoverReadyNodes(database).length;
-  if (backupCount === 0) return `${active}, no ${phrases.backup} · can lose 0`;
-  const allBackups = phrases.backups(backupCount);
-  const someBackups =
+  const hasFailoverManager = database.promotedBy !== undefined;
+  if (backupCount === 0) return `${activeText}, no ${phrases.backup} · can lose 0`;
+  const allBackupsText = phrases.backups(backupCount);
+  const someBackupsText =
     readyCount < syncedCount
-      ? `${readyCount} of ${allBackups} can take over`
-      : `${syncedCount} of ${allBackups} in sync`;
+      ? `${readyCount} of ${allBackupsText} can take over`
+      : `${syncedCount} of ${allBackupsText} in sync`;
   // A backup is ready, but the automatic failover would still not keep writes going.
-  const cannotFailOver = database.promotedBy !== undefined && readyCount > 0 && canLose === 0;
-  return `${active}, ${readyCount === backupCount ? allBackups : someBackups} · ${cannotFailOver ? 'can lose 0' : describePromotion(database)}`;
+  const cannotFailOver = hasFailoverManager && readyCount > 0 && canLose === 0;
+  const backupsText = readyCount === backupCount ? allBackupsText : someBackupsText;
+  const failureText = cannotFailOver ? 'can lose 0' : describePromotion(database);
+  return `${activeText}, ${backupsText} · ${failureText}`;
 }
 
 /**
@@ -52,21 +55,21 @@ export function describeActiveNodes(database: DatabaseView, { state, leaders }: 
  * Describes a split brain in which commits block on some side, e.g. `node-2 takes writes; node-1 acknowledges no write,
  * but still answers reads`. Null if all sides acknowledge writes.
  */
-export function describeBlockedCommits({ leaders, waiting = [] }: Pick<Quorum, 'leaders' | 'waiting'>): string | null {
-  if (waiting.length === 0) return null;
-  const working = leaders.filter((node) => !waiting.includes(node));
-  const [acknowledge, answer] = waiting.length === 1 ? ['acknowledges', 'answers'] : ['acknowledge', 'answer'];
-  const blockedText = `${formatList(waiting)} ${acknowledge} no write, but still ${answer} reads`;
-  return working.length === 0
+export function describeBlockedCommits({
+  leaders,
+  waiting: blockedLeaders = [],
+}: Pick<Quorum, 'leaders' | 'waiting'>): string | null {
+  if (blockedLeaders.length === 0) return null;
+  const acknowledgingLeaders = leaders.filter((node) => !blockedLeaders.includes(node));
+  const [acknowledge, answer] = blockedLeaders.length === 1 ? ['acknowledges', 'answers'] : ['acknowledge', 'answer'];
+  const blockedText = `${formatList(blockedLeaders)} ${acknowledge} no write, but still ${answer} reads`;
+  return acknowledgingLeaders.length === 0
     ? blockedText
-    : `${formatList(working)} ${plural(working.length, 'takes', 'take')} writes; ${blockedText}`;
+    : `${formatList(acknowledgingLeaders)} ${plural(acknowledgingLeaders.length, 'takes', 'take')} writes; ${blockedText}`;
 }
 
-/**
- * The summary of one database in the strip (the bar that shows the headline): the parts of a `StripCell` that are
- * needed here.
- */
-interface Cell {
+/** The fields of a `StripCell`, which summarises one database, that are needed here. */
+interface DatabaseSummary {
   readonly short: string;
   readonly traits: ReplicationTraits;
   readonly quorum: Quorum;
@@ -78,16 +81,19 @@ interface Cell {
  * Returns the headline for the worst problem among databases without votes: several active replicas, or none. Null if
  * each has exactly one, or its state is unknown.
  */
-export function findActivityProblem(cells: readonly Cell[]): { readonly text: string; readonly detail: string } | null {
-  const inState = (state: Quorum['state']) => cells.filter(({ quorum }) => !quorum.votes && quorum.state === state);
-  const [split, withoutActive] = [inState('split'), inState('no-leader')];
-  const formatNames = (selected: readonly Cell[]) => formatList(selected.map(({ short }) => short));
+export function findActivityProblem(
+  summaries: readonly DatabaseSummary[],
+): { readonly text: string; readonly detail: string } | null {
+  const listInState = (state: Quorum['state']) =>
+    summaries.filter(({ quorum }) => !quorum.votes && quorum.state === state);
+  const [split, withoutActive] = [listInState('split'), listInState('no-leader')];
+  const formatNames = (selected: readonly DatabaseSummary[]) => formatList(selected.map(({ short }) => short));
   if (split.length > 0) {
     const nodes = [...new Set(split.flatMap(({ quorum }) => quorum.leaders))].toSorted();
     const text = `${formatNames(split)} ${plural(split.length, 'is', 'are')} split`;
-    const waiting = split.flatMap(({ quorum }) => quorum.waiting ?? []);
-    const allWrite = `${formatList(nodes)} ${nodes.length === 2 ? 'both' : 'all'} take writes`;
-    return { text, detail: describeBlockedCommits({ leaders: nodes, waiting }) ?? allWrite };
+    const blockedLeaders = split.flatMap(({ quorum }) => quorum.waiting ?? []);
+    const allWriteText = `${formatList(nodes)} ${nodes.length === 2 ? 'both' : 'all'} take writes`;
+    return { text, detail: describeBlockedCommits({ leaders: nodes, waiting: blockedLeaders }) ?? allWriteText };
   }
   const [first] = withoutActive;
   if (first === undefined) return null;
@@ -106,9 +112,9 @@ export function findActivityProblem(cells: readonly Cell[]): { readonly text: st
  * Returns the headline's note about manually promoted databases, e.g. `node-1 is active · promotion by hand`. Empty if
  * there are none.
  */
-export function manualPromotionNote(manualCells: readonly Cell[]): string {
-  const nodes = [...new Set(manualCells.flatMap(({ quorum }) => quorum.leaders))].toSorted();
-  const [first] = manualCells;
+export function manualPromotionNote(manuallyPromoted: readonly DatabaseSummary[]): string {
+  const nodes = [...new Set(manuallyPromoted.flatMap(({ quorum }) => quorum.leaders))].toSorted();
+  const [first] = manuallyPromoted;
   if (first === undefined || nodes.length === 0) return '';
   return `${getRolePhrases(first).areActive(nodes)} · ${first.promotion}`;
 }

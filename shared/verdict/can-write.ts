@@ -13,23 +13,26 @@ import { formatList, plural } from '../text/sentences.ts';
 export type Writability = { readonly can: true } | ({ readonly can: false } & WriteObstacle);
 
 /**
- * Decides whether clients can write to every database if the `lost` nodes fail at once, and no administrator
- * intervenes. A pause for an election or an automatic promotion does not count. The headline, the margins and all
- * forecasts derive from this (docs/headline.md).
+ * Decides whether clients can write to every database if `lostNodes` fail at once, and no administrator intervenes. A
+ * pause for an election or an automatic promotion does not count. The headline, the margins and all forecasts derive
+ * from this (docs/headline.md).
  */
-export const canWrite = (lab: VerdictInput, lost: readonly string[]): Writability =>
-  evaluateRequirements(listWriteRequirements(lab), lost);
+export const canWrite = (lab: VerdictInput, lostNodes: readonly string[]): Writability =>
+  evaluateRequirements(listWriteRequirements(lab), lostNodes);
 
 /** {@link canWrite} for one database, whatever happens to the rest of its lab. */
-export const canWriteTo = (database: DatabaseView, lost: readonly string[]): Writability =>
-  canWrite({ state: 'complete', nodes: [], databases: [database] }, lost);
+export const canWriteTo = (database: DatabaseView, lostNodes: readonly string[]): Writability =>
+  canWrite({ state: 'complete', nodes: [], databases: [database] }, lostNodes);
 
 /**
  * {@link canWrite} with precomputed requirements, so that many sets of lost nodes can share one result of
  * {@link listWriteRequirements}.
  */
-export function evaluateRequirements(requirements: readonly WriteRequirement[], lost: readonly string[]): Writability {
-  const [first] = listObstacles(requirements, lost);
+export function evaluateRequirements(
+  requirements: readonly WriteRequirement[],
+  lostNodes: readonly string[],
+): Writability {
+  const [first] = listObstacles(requirements, lostNodes);
   return first === undefined ? { can: true } : { can: false, ...first };
 }
 
@@ -42,22 +45,19 @@ interface TalliedDatabase {
 /**
  * Lists all requirements that writes currently depend on: those on the entry nodes, and for each database those on its
  * replicas, its present state, its failover manager, its cut links and its other components.
- * A requirement says that `count` of its `nodes` must survive. With `onlyIfLost`, it only applies if the nodes in
- * `onlyIfLost` are lost. `...unsatisfiable` sets `nodes` and `count` so that the requirement always fails.
- * `short` is a database's short name. `promotedBy` names its failover manager (e.g. Patroni), and is missing if it has
- * none.
+ * A requirement says that `count` of its `nodes` must survive. Spreading `unsatisfiable` into it makes it always fail.
  */
 export function listWriteRequirements(lab: VerdictInput): readonly WriteRequirement[] {
   const talliedDatabases = lab.databases.map((database) => ({ database, tally: getTally(database) }));
   return [
-    ...entryRequirements(lab),
+    ...listEntryRequirements(lab),
     ...talliedDatabases.flatMap((one) =>
       [
-        ...replicaRequirements(one),
-        ...stateRequirements(one),
-        ...managerRequirements(one, talliedDatabases),
-        ...partitionRequirements(one, talliedDatabases),
-        ...componentRequirements(one),
+        ...listReplicaRequirements(one),
+        ...listStateRequirements(one),
+        ...listManagerRequirements(one, talliedDatabases),
+        ...listPartitionRequirements(one, talliedDatabases),
+        ...listComponentRequirements(one),
       ].map((requirement) => ({
         ...requirement,
         database: one.database.id,
@@ -70,45 +70,45 @@ export function listWriteRequirements(lab: VerdictInput): readonly WriteRequirem
 }
 
 /** Returns a database's requirements on its own replicas, relaxed if it keeps running without a quorum. */
-function replicaRequirements({ database, tally }: TalliedDatabase): readonly WriteRequirement[] {
+function listReplicaRequirements({ database, tally }: TalliedDatabase): readonly WriteRequirement[] {
   const requirements = listDatabaseRequirements(database, tally);
-  // `withoutQuorum` says what the database does when its quorum is lost. With `freezes`, writes continue and only a
-  // failover needs the quorum (see `managerRequirements`). With `continues`, one member is enough.
-  const otherRequirements = requirements.filter(({ cause }) => cause !== 'no-quorum');
-  if (tally.state === 'unknown' || database.withoutQuorum === 'freezes') return otherRequirements;
+  // `withoutQuorum` says what happens when the quorum is lost. By default, writes stop. With `freezes`, they continue,
+  // and only a failover needs the quorum (see `listManagerRequirements`). With `continues`, one member is enough.
+  const requirementsExceptQuorum = requirements.filter(({ cause }) => cause !== 'no-quorum');
+  if (tally.state === 'unknown' || database.withoutQuorum === 'freezes') return requirementsExceptQuorum;
   if (database.withoutQuorum === undefined) return requirements;
   return [
     { cause: 'no-quorum', why: `${database.short} needs one member`, nodes: tally.voting, count: 1 },
-    ...otherRequirements,
+    ...requirementsExceptQuorum,
   ];
 }
 
 /** Returns an unsatisfiable requirement if the database's present state already prevents writes, or is unknown. */
-function stateRequirements({ database, tally }: TalliedDatabase): readonly WriteRequirement[] {
-  const { state, votes, leaders, asking } = tally;
-  const { short } = database;
+function listStateRequirements({ database, tally }: TalliedDatabase): readonly WriteRequirement[] {
+  const { state, votes: holdsElections, leaders, asking } = tally;
+  const { short: databaseName } = database;
   const failWith = (cause: WriteRequirement['cause'], why: string): readonly WriteRequirement[] => [
     { cause, why, ...unsatisfiable },
   ];
   if (state === 'split')
     return failWith(
       'split',
-      `${short} is split: ${describeBlockedCommits(tally) ?? `${formatList(leaders)} take writes`}`,
+      `${databaseName} is split: ${describeBlockedCommits(tally) ?? `${formatList(leaders)} take writes`}`,
     );
-  if (state === 'no-leader' && !votes)
-    return failWith('no-active', `${short} has no ${getRolePhrases(database).missing}`);
+  if (state === 'no-leader' && !holdsElections)
+    return failWith('no-active', `${databaseName} has no ${getRolePhrases(database).missing}`);
   const outageReason = explainOnlyReplicaOutage(database);
   if (outageReason !== null) return failWith('outage', outageReason);
-  if (state === 'unknown' || asking) return failWith('unknown', `The state of ${short} is not known`);
-  return state === 'no-leader' ? failWith('electing', `${short} has no leader`) : [];
+  if (state === 'unknown' || asking) return failWith('unknown', `The state of ${databaseName} is not known`);
+  return state === 'no-leader' ? failWith('electing', `${databaseName} has no leader`) : [];
 }
 
 /**
- * Explains an outage of a database with a single replica whose node is stopped, paused or disconnected. The outage is
- * certain although no server responds. This also requires that a client node responds, i.e. a node of the kind `none`,
- * which has no replica. Returns null in any other case.
+ * Explains the outage of a database whose only replica is on a node that is stopped, paused or disconnected. Such an
+ * outage is certain, although no server responds. Returns null in any other case, and also if no client node responds.
  */
 function explainOnlyReplicaOutage({ replicas }: DatabaseView): string | null {
+  // An entry of the kind `none` is a client node, which has no replica.
   const [onlyReplica, secondReplica] = replicas.filter(({ kind }) => kind !== 'none');
   const hasRunningClientNode = replicas.some(({ kind, answers }) => kind === 'none' && answers);
   if (onlyReplica === undefined || secondReplica !== undefined || !hasRunningClientNode) return null;
@@ -120,7 +120,7 @@ function explainOnlyReplicaOutage({ replicas }: DatabaseView): string | null {
 
 /**
  * Lists the databases whose quorum the failover manager (e.g. Patroni, Pacemaker) needs to promote a replica of the
- * given database. Without `promotionNeeds`, that is all databases.
+ * given database. If the database names none in `promotionNeeds`, all databases count.
  */
 const listManagerDatabases = (
   { promotionNeeds }: DatabaseView,
@@ -129,18 +129,19 @@ const listManagerDatabases = (
   talliedDatabases.filter(({ database }) => promotionNeeds?.includes(database.id) !== false);
 
 /**
- * Requires the manager's quorum for a failover. A manager that freezes without its quorum keeps the active replica
- * running, but cannot replace it.
+ * Requires the failover manager's quorum if the leader is lost. A manager that freezes without its quorum keeps the
+ * active replica running, but cannot replace it.
  */
-function managerRequirements(
+function listManagerRequirements(
   { database, tally: { leader } }: TalliedDatabase,
   talliedDatabases: readonly TalliedDatabase[],
 ): readonly WriteRequirement[] {
-  if (database.promotedBy === undefined || leader === null) return [];
+  const hasFailoverManager = database.promotedBy !== undefined;
+  if (!hasFailoverManager || leader === null) return [];
   return listManagerDatabases(database, talliedDatabases)
-    .filter((manager) => manager.database.withoutQuorum === 'freezes' && manager.tally.state !== 'unknown')
-    .map((manager) => {
-      const managerQuorum = quorumRequirement(manager.database.short, manager.tally);
+    .filter((one) => one.database.withoutQuorum === 'freezes' && one.tally.state !== 'unknown')
+    .map(({ database: managerDatabase, tally: managerTally }) => {
+      const managerQuorum = quorumRequirement(managerDatabase.short, managerTally);
       return {
         ...managerQuorum,
         cause: 'no-promotion',
@@ -154,41 +155,47 @@ function managerRequirements(
  * Returns the requirements that cut links add. A failover manager only runs servers on the side that has its quorum. So
  * the primary must be on that side, and if the primary is lost, so must a standby that can take over.
  */
-function partitionRequirements(
+function listPartitionRequirements(
   { database, tally: { leader } }: TalliedDatabase,
   talliedDatabases: readonly TalliedDatabase[],
 ): readonly WriteRequirement[] {
-  const manager = listManagerDatabases(database, talliedDatabases).find(
+  const managerCluster = listManagerDatabases(database, talliedDatabases).find(
     (one) => one.database.traits.manager !== undefined,
   );
-  if (database.promotedBy === undefined || leader === null || manager === undefined) return [];
-  const { replicas, withoutQuorum, short, traits } = manager.database;
-  const { state, voting } = manager.tally;
-  if (state === 'unknown' || withoutQuorum === 'continues' || replicas.every(({ cutFrom }) => cutFrom === undefined))
-    return [];
-  const cutFrom = (node: string) => replicas.find((one) => one.node === node)?.cutFrom;
-  // The manager's voters can be its own daemons, which need all links among them (`needsAllLinks`), or an external
-  // store such as etcd. For a store, it is enough that the node reaches one of the voters.
+  const hasFailoverManager = database.promotedBy !== undefined;
+  if (!hasFailoverManager || leader === null || managerCluster === undefined) return [];
+  const { replicas: managerMembers, withoutQuorum, short: managerName, traits } = managerCluster.database;
+  const { state, voting: voters } = managerCluster.tally;
+  const hasCutLinks = managerMembers.some(({ cutFrom }) => cutFrom !== undefined);
+  if (state === 'unknown' || withoutQuorum === 'continues' || !hasCutLinks) return [];
+
+  const findUnreachablePeers = (node: string) => managerMembers.find((one) => one.node === node)?.cutFrom;
+  // The manager's voters can be its own daemons, which need all links among them. Or they form an external store such
+  // as etcd, and then it is enough that the node reaches one of them.
   const isOnQuorumSide = (node: string) =>
-    voting.includes(node) ||
-    (traits.needsAllLinks !== true && voting.some((voter) => cutFrom(node)?.includes(voter) !== true));
-  const isLeaderCutOff = !isOnQuorumSide(leader) && cutFrom(leader) !== undefined;
-  if (isLeaderCutOff && withoutQuorum === undefined)
-    return [{ cause: 'outage', why: `${leader} is cut off from the quorum of ${short}`, ...unsatisfiable }];
-  const why = `No ${getRolePhrases(database).backup} of ${database.short} is in the quorum of ${short}`;
+    voters.includes(node) ||
+    (traits.needsAllLinks !== true && voters.some((voter) => findUnreachablePeers(node)?.includes(voter) !== true));
+  const isLeaderCutOff = !isOnQuorumSide(leader) && findUnreachablePeers(leader) !== undefined;
+  const stopsWithoutQuorum = withoutQuorum === undefined;
+  if (isLeaderCutOff && stopsWithoutQuorum)
+    return [{ cause: 'outage', why: `${leader} is cut off from the quorum of ${managerName}`, ...unsatisfiable }];
+  const why = `No ${getRolePhrases(database).backup} of ${database.short} is in the quorum of ${managerName}`;
   const successorsOnQuorumSide = listFailoverReadyNodes(database).filter(isOnQuorumSide);
   return [{ cause: 'no-successor', why, nodes: successorsOnQuorumSide, count: 1, onlyIfLost: [leader] }];
 }
 
-/** Requires one working instance of each further component that writes depend on (see `NeededPart`). */
-function componentRequirements({
-  database: { parts = [], replicas },
+/**
+ * Requires one working instance of each further component that writes depend on, such as a daemon beside the database
+ * (see `NeededPart`).
+ */
+function listComponentRequirements({
+  database: { parts: components = [], replicas },
   tally: { leader },
 }: TalliedDatabase): readonly WriteRequirement[] {
-  const { reachedBy } = replicas.find(({ node }) => node === leader) ?? {};
-  return parts.map(({ name, nodes: partNodes, why, asking }): WriteRequirement => {
-    // Only the instances that can reach the leader count. Without `reachedBy`, all can.
-    const nodes = partNodes.filter((node) => node === leader || reachedBy?.includes(node) !== false);
+  const { reachedBy: nodesReachingLeader } = replicas.find(({ node }) => node === leader) ?? {};
+  return components.map(({ name, nodes: componentNodes, why, asking }): WriteRequirement => {
+    // Only the instances that can reach the leader count. If those are not listed, all count.
+    const nodes = componentNodes.filter((node) => node === leader || nodesReachingLeader?.includes(node) !== false);
     if (asking === true) return { cause: 'unknown', why: `The state of ${name} is not known`, ...unsatisfiable };
     const only = plural(nodes.length, 'only ', '');
     const whereItWorks =
@@ -201,7 +208,7 @@ function componentRequirements({
  * Requires the entry nodes (e.g. a load balancer), through which all clients connect. If no node is running at all,
  * they are not reported as the cause.
  */
-function entryRequirements({ nodes, state }: VerdictInput): readonly WriteRequirement[] {
+function listEntryRequirements({ nodes, state }: VerdictInput): readonly WriteRequirement[] {
   if (nodes.every((node) => node.state !== 'running')) return [];
   return nodes
     .filter(({ entry }) => entry === true)
@@ -214,7 +221,7 @@ function entryRequirements({ nodes, state }: VerdictInput): readonly WriteRequir
 
 /** Says why clients cannot use an entry node, e.g. `is paused`. Null if no reason is known. */
 function describeUnavailability(
-  { state, cut, answers }: VerdictInput['nodes'][number],
+  { state, cut, answers: observation }: VerdictInput['nodes'][number],
   isForming: boolean,
 ): string | null {
   // The engine cannot reach the node, which proves nothing about its clients.
@@ -224,6 +231,6 @@ function describeUnavailability(
   if (cut === true) return 'is disconnected';
   // Before the lab has formed, the entry node has no configuration and cannot respond.
   if (isForming) return null;
-  const isUnresponsive = answers?.answers === false && answers.asking !== true;
+  const isUnresponsive = observation?.answers === false && observation.asking !== true;
   return isUnresponsive ? 'does not respond' : null;
 }

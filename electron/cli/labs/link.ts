@@ -16,7 +16,7 @@ import { resolveNodeArguments } from '../nodes/find-node.ts';
 
 export type { LinkCommandOptions, PartitionOptions };
 
-/** Runs `quorate link`: impairs the link between two nodes, or repairs it if no fault is given. */
+/** Runs `quorate link`: injects a fault into the link between two nodes, or heals the link if no fault is given. */
 export async function runLinkCommand(
   cli: CliContext,
   { lab, ...ends }: { readonly lab: string; readonly from: string; readonly to: string },
@@ -33,9 +33,11 @@ export async function runLinkCommand(
     ...pickForce(options),
   };
   if (options.forecast === true) return printForecast(cli, input);
-  const { links: faults } = await withSidecarBuildProgress(cli, () => cli.client.call('links.set', input, cli.signal));
+  const { links: allFaultsOfLab } = await withSidecarBuildProgress(cli, () =>
+    cli.client.call('links.set', input, cli.signal),
+  );
   const durationText = input.seconds === undefined ? '' : `, for ${input.seconds} s`;
-  printResult(cli, 'link', { lab, links, faults }, () =>
+  printResult(cli, 'link', { lab, links, faults: allFaultsOfLab }, () =>
     links.map((link) => `${lab} ${describeLinkInput(link)}${durationText}`),
   );
 }
@@ -58,7 +60,7 @@ export async function runPartitionCommand(
     ...pickForce(options),
   };
   if (options.forecast === true) return printForecast(cli, input);
-  printChange(
+  printPartitionResult(
     cli,
     lab,
     await withSidecarBuildProgress(cli, () => cli.client.call('links.partition', input, cli.signal)),
@@ -74,17 +76,18 @@ export async function runHealCommand(
   await requireEngine(cli);
   const {
     links: faults,
-    disks = [],
+    disks: nodesWithHealedDisk = [],
     ...change
   } = await cli.client.call('links.heal', { lab, ...pickForce(options) }, cli.signal);
+  // The JSON output has the same format as that of `quorate partition`.
   printResult(cli, 'partition', { lab, ...change, faults }, () => [
-    ...disks.map((node) => `${lab} ${node}: the disk is normal`),
+    ...nodesWithHealedDisk.map((node) => `${lab} ${node}: the disk is normal`),
     `${lab}: all links are normal`,
   ]);
 }
 
-/** Prints the title of a change of links, and all link faults that the lab has afterwards. */
-function printChange(cli: CliContext, lab: string, { links: faults, ...change }: LinksChanged): void {
+/** Prints the title of a partition, and all link faults that the lab has afterwards. */
+function printPartitionResult(cli: CliContext, lab: string, { links: faults, ...change }: LinksChanged): void {
   printResult(cli, 'partition', { lab, ...change, faults }, () => [
     `${lab}: ${change.title}`,
     ...formatLinkFaults(faults),

@@ -6,8 +6,8 @@ import { tokenPattern } from '../../lib/secrets/is-secret.ts';
 import { maskPasswords } from '../../lib/secrets/mask-passwords.ts';
 
 /**
- * How long a quoted error is shown before a newer one may replace it. `other` applies if the newer error has a new
- * wording, and `repeated` if its wording was shown before.
+ * How long a quoted error is shown before a newer one may replace it. The time is longer if the newer error only
+ * repeats a wording that was already shown.
  */
 export const quoteHoldMs = { other: 30_000, repeated: 600_000 } as const;
 
@@ -43,17 +43,17 @@ export class QuoteStabiliser {
    */
   stabilise({ databases, warnings }: Problems, now: Millis): Problems {
     const heldAfterThisView = new Map<string, HeldQuote>();
-    // `problem` lists the values that identify a problem. If any of them changes, the new quote is shown at once.
-    const stabiliseQuote = (problem: readonly unknown[], quote: Quote): Quote => {
-      const key = JSON.stringify([problem, quote.node, quote.log?.file]);
+    // If any value of `problemIdentity` changes, it is another problem, whose quote is shown at once.
+    const stabiliseQuote = (problemIdentity: readonly unknown[], quote: Quote): Quote => {
+      const key = JSON.stringify([problemIdentity, quote.node, quote.log?.file]);
       const held = heldAfterThisView.get(key) ?? chooseQuote(this.#held.get(key), quote, now);
       heldAfterThisView.set(key, held);
       return held.quote;
     };
-    // A replica has two possible quotes: why it is impaired, and why it refuses clients.
+    // A replica has two possible quotes: why it is impaired, and why it refuses clients (the text in `refusesClients`).
     const stabiliseReplica = (replica: Replica, database: string): Replica => {
       const { node, impaired, refusesClients } = replica;
-      const codesAndFixes = warnings.flatMap((one) =>
+      const warningCodesAndFixes = warnings.flatMap((one) =>
         one.node === node && one.database === database ? [one.code, one.fix] : [],
       );
       return {
@@ -68,20 +68,21 @@ export class QuoteStabiliser {
             }),
         ...(refusesClients === undefined
           ? {}
-          : { refusesClients: stabiliseQuote([database, codesAndFixes], { node, text: refusesClients }).text }),
+          : { refusesClients: stabiliseQuote([database, warningCodesAndFixes], { node, text: refusesClients }).text }),
       };
     };
     const stabilised = {
       databases: databases.map((database) => {
-        if (database.replicas.every((one) => one.refusesClients === undefined && one.impaired?.quote === undefined))
-          return database;
+        const hasNoQuotes = database.replicas.every(
+          (one) => one.refusesClients === undefined && one.impaired?.quote === undefined,
+        );
+        if (hasNoQuotes) return database;
         const { outage } = database;
         const replicas = database.replicas.map((replica) => stabiliseReplica(replica, database.id));
-        // If the leader refuses clients, the outage's `why` repeats the leader's `refusesClients`. Find that replica by
-        // its original text, and take its stabilised text.
-        const stabilisedOutageReason = replicas.find(
-          (_, index) => database.replicas[index]?.refusesClients === outage?.why,
-        )?.refusesClients;
+        // If the leader refuses clients, the reason for the outage repeats the leader's quote, and has to stay equal to
+        // it.
+        const quotedReplicaIndex = database.replicas.findIndex((replica) => replica.refusesClients === outage?.why);
+        const stabilisedOutageReason = replicas[quotedReplicaIndex]?.refusesClients;
         return {
           ...database,
           replicas,

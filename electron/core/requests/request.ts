@@ -47,7 +47,7 @@ export function readRequest(input: RequestInput, context: RequestContext): LabRe
   // that validation continues and finds all errors.
   const request = {
     name: errors.attempt(
-      () => (name === undefined ? findFreeName(kind, context.takenNames) : readName(name, context.takenNames)),
+      () => (name === undefined ? findFreeName(kind, context.takenNames) : validateLabName(name, context.takenNames)),
       '',
     ),
     recipe: kind,
@@ -64,19 +64,23 @@ export function readRequest(input: RequestInput, context: RequestContext): LabRe
   const areValuesValid = errors.all.length === 0;
   const recipeErrors = new ErrorCollector();
   recipeErrors.attempt(() => recipe.check?.(request), undefined);
-  // If a value was rejected and replaced with a placeholder, the recipe's check may find conflicts that are not real.
-  // In that case, only report errors inside the text of one setting (they have a position, `at`), since those do not
-  // depend on other settings.
-  for (const error of recipeErrors.all) if (areValuesValid || error.at !== undefined) errors.add(fromWireError(error));
-  // The actions' own checks could find such false conflicts too. Passing only `{ info }` leaves those checks out.
-  const followUps = validateFollowUps(then ?? [], areValuesValid ? recipe : { info }, request, errors);
+  // If a value was replaced with a placeholder, the recipe's check may find conflicts that are not real. An error
+  // inside the text of one setting is reported anyway, since it does not depend on other values.
+  for (const error of recipeErrors.all) {
+    const isInsideOneSetting = error.at !== undefined;
+    if (areValuesValid || isInsideOneSetting) errors.add(fromWireError(error));
+  }
+  // The checks of the recipe's actions could find such false conflicts too.
+  const recipeWithoutChecks = { info };
+  const followUps = validateFollowUps(then ?? [], areValuesValid ? recipe : recipeWithoutChecks, request, errors);
   errors.throwIfAny();
   return followUps.length === 0 ? request : { ...request, then: followUps };
 }
 
 /**
- * Normalises the engine target (`on`) and `vm`. Without a target, virtual machines run on this computer. That is the
- * target `vm`, which makes the key `vm` redundant. Whether the engine exists is checked later, by `Runs`.
+ * Normalises the engine target (`on`) and the option `vm`, which asks for virtual machines. Unless another target is
+ * given, they run on this computer, which the result expresses as `on: 'vm'` alone. Whether the target exists is
+ * checked later, by `Runs`.
  */
 function readEngineTarget(on: string | undefined, vm = false): Pick<LabRequest, 'on' | 'vm'> {
   if (!vm) return on === undefined ? {} : { on };
@@ -101,7 +105,7 @@ function toTypeError(issue: v.BaseIssue<unknown>): LabError {
 }
 
 /** Looks up a recipe by name, ignoring case and Unicode width (full-width letters from East Asian keyboards). */
-const lookUpRecipe = (name: string, recipes: RequestContext['recipes']): RecipeRules | undefined =>
+const getRecipeIgnoringCase = (name: string, recipes: RequestContext['recipes']): RecipeRules | undefined =>
   recipes.get(name.normalize('NFKC').toLowerCase());
 
 /**
@@ -151,9 +155,9 @@ function loadRecipeFromFolder(path: string, { folders, base }: RequestContext['r
  */
 export function findRecipe(name: string, { recipes }: Pick<RequestContext, 'recipes'>): RecipeRules {
   if (isRecipePath(name)) return loadRecipeFromFolder(name, recipes);
-  const recipe = lookUpRecipe(name, recipes);
+  const recipe = getRecipeIgnoringCase(name, recipes);
   if (recipe !== undefined) return recipe;
-  // The recipe is listed, but could not be loaded.
+  // A recipe that is listed, although the look-up returned nothing, could not be loaded.
   if ([...recipes.keys()].includes(name))
     throw new LabError('input/invalid', `Quorate's copy of the recipe "${name}" cannot be read.`, {
       field: 'recipe',
@@ -171,20 +175,20 @@ export function findRecipe(name: string, { recipes }: Pick<RequestContext, 'reci
  * Returns a lab name if it is valid and not taken.
  * @throws LabError 'input/invalid' | 'input/taken', with a suggested name if there is one
  */
-function readName(name: string, takenNames: readonly string[]): string {
-  const createInvalidNameError = (why: string) => {
+function validateLabName(name: string, takenNames: readonly string[]): string {
+  const createInvalidNameError = (reason: string) => {
     const suggestion = suggestName(name);
     const fix =
       suggestion === null
         ? {}
         : suggestValue(takenNames.includes(suggestion) ? findSimilarFreeName(suggestion, takenNames) : suggestion);
-    return new LabError('input/invalid', `"${truncateUserInput(name)}" is not a valid lab name: ${why}.`, {
+    return new LabError('input/invalid', `"${truncateUserInput(name)}" is not a valid lab name: ${reason}.`, {
       field: 'name',
       ...fix,
     });
   };
-  const why = describeInvalidName(name);
-  if (why !== null) throw createInvalidNameError(why);
+  const reason = describeInvalidName(name);
+  if (reason !== null) throw createInvalidNameError(reason);
   if (takenNames.includes(name)) {
     throw new LabError('input/taken', `A lab named ${name} already exists.`, {
       field: 'name',

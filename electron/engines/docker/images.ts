@@ -45,7 +45,7 @@ export async function pullImage(
       docker.createImage({ fromImage, tag: version }),
     );
     await readProgress(stream, signal, (line) => {
-      // Progress bars would be hundreds of lines, so only the stages of a layer are passed on.
+      // Progress bars would be hundreds of lines, so only lines such as `Pull complete` are passed on.
       if (line.status !== undefined && !/^(Downloading|Extracting|Waiting|Verifying)/.test(line.status)) {
         onLine(line.id === undefined ? line.status : `${line.id}: ${line.status}`);
       }
@@ -138,37 +138,37 @@ export async function listImagesWithRetry(
   }
 }
 
-/**
- * Lists all images named `quorate/…`, with the containers and snapshots based on them. The registry that Podman
- * prefixes to image names is stripped. A snapshot stores the disk of each node as an image (a saved disk), whose label
- * `labelKeys.image` names the node image that it builds on.
- */
+/** Lists all images named `quorate/…`, each with the containers and snapshots that are based on it. */
 export async function listImages(api: DockerApi): Promise<readonly FoundImage[]> {
   const [images, containers] = await Promise.all([
     listImagesWithRetry(api),
     api.withClient({ purpose: 'list containers' }, (docker) => docker.listContainers({ all: true })),
   ]);
   const stripDigestPrefix = (id: string) => id.replace(/^sha256:/, '');
-  // Turns `localhost/quorate/ovn:3f2a` into `quorate/ovn:3f2a`, and any foreign tag into ''.
+  // Podman prefixes a registry: `localhost/quorate/ovn:3f2a` becomes `quorate/ovn:3f2a`. Returns null for a tag that is
+  // not Quorate's.
   const toQuorateTag = (tag: string | undefined) =>
-    /^(?:(?:docker\.io|localhost)\/)?(quorate\/.+)$/.exec(tag ?? '')?.[1] ?? '';
+    /^(?:(?:docker\.io|localhost)\/)?(quorate\/.+)$/.exec(tag ?? '')?.[1] ?? null;
+  // A snapshot stores the disk of each node as an image. Its label `labelKeys.image` names the node's original image.
   const isSavedDisk = ({ RepoTags: tags, Labels: labels }: ImageInfo) =>
     labels?.[labelKeys.snapshot] !== undefined && (tags ?? []).length > 0;
-  const snapshots = images.filter(isSavedDisk).map(({ Labels: labels }) => ({
+  const savedDisks = images.filter(isSavedDisk).map(({ Labels: labels }) => ({
     baseTag: toQuorateTag(labels[labelKeys.image]),
-    name: `snapshot ${labels[labelKeys.snapshot]} of ${labels[labelKeys.snapshotOf]}`,
+    snapshotName: `snapshot ${labels[labelKeys.snapshot]} of ${labels[labelKeys.snapshotOf]}`,
   }));
   return images
     .flatMap(({ Id: id, RepoTags: tags }) => {
-      const quorateTags = (tags ?? []).map(toQuorateTag).filter((tag) => tag !== '');
+      const quorateTags = (tags ?? []).map(toQuorateTag).filter((tag) => tag !== null);
       return quorateTags.map((tag) => {
-        // A restored node runs on its saved disk, whose layers build on the original node image.
+        // A restored node runs on its saved disk, so only its label shows that it is based on this image.
         const containersUsingImage = containers.filter(
           ({ ImageID: imageId, Labels: labels }) =>
             stripDigestPrefix(imageId) === stripDigestPrefix(id) || toQuorateTag(labels?.[labelKeys.image]) === tag,
         );
         const containerNames = containersUsingImage.map(({ Names: [name = ''] }) => name.replace(/^\//, ''));
-        const snapshotNames = snapshots.filter(({ baseTag }) => baseTag === tag).map(({ name }) => name);
+        const snapshotNames = savedDisks
+          .filter(({ baseTag }) => baseTag === tag)
+          .map(({ snapshotName }) => snapshotName);
         return { tag, usedBy: [...new Set([...containerNames, ...snapshotNames])].toSorted() };
       });
     })
@@ -183,34 +183,34 @@ export async function listImages(api: DockerApi): Promise<readonly FoundImage[]>
 async function readProgress(
   stream: NodeJS.ReadableStream,
   signal: AbortSignal,
-  onLine: (line: ProgressLine) => void,
+  onProgress: (line: ProgressLine) => void,
 ): Promise<void> {
-  const stop = () => (stream as Readable).destroy();
-  signal.addEventListener('abort', stop, { once: true });
+  const destroyStream = () => (stream as Readable).destroy();
+  signal.addEventListener('abort', destroyStream, { once: true });
   let partialLine = '';
   try {
     for await (const text of stream.setEncoding('utf8')) {
       const lines = (partialLine + String(text)).split('\n');
       partialLine = lines.pop() ?? '';
-      for (const line of lines) handleLine(line, onLine);
+      for (const line of lines) handleProgressLine(line, onProgress);
     }
-    handleLine(partialLine, onLine);
+    handleProgressLine(partialLine, onProgress);
   } catch (error) {
     if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
     if (error instanceof LabError) throw error;
     throw new LabError('engine/unreachable', 'The container engine closed the connection.', { cause: error });
   } finally {
-    signal.removeEventListener('abort', stop);
+    signal.removeEventListener('abort', destroyStream);
   }
   if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
 }
 
-function handleLine(text: string, onLine: (line: ProgressLine) => void): void {
+function handleProgressLine(text: string, onProgress: (line: ProgressLine) => void): void {
   if (text.trim() === '') return;
   const line = JSON.parse(text) as ProgressLine;
   const error = line.error ?? line.errorDetail?.message;
   if (error !== undefined) throw new LabError('engine/refused', error, { detail: error });
-  onLine(line);
+  onProgress(line);
 }
 
 /** Splits `debian:trixie` into name and version. A colon before the last slash belongs to a registry's port. */

@@ -2,22 +2,26 @@ import type { IncusApi } from './api.ts';
 
 /**
  * The metadata that Quorate stores in Incus about a node, a network, a snapshot or another object of a lab. Each record
- * is an Incus profile, a named set of settings. Only the instance that a record describes uses its profile.
- * Profiles are chosen because they are stored cluster-wide. In contrast, the configuration of an instance is
- * unavailable while its host is offline, and users of a restricted project cannot label networks.
+ * is an Incus profile, a named set of settings, because profiles are stored cluster-wide. The objects themselves are
+ * unsuitable: the configuration of an instance is unavailable while its host is offline, and users of a restricted
+ * project cannot label networks.
  */
 export interface IncusRecord {
   /** The name of the profile, which is also that of the object. */
   readonly name: string;
-  /**
-   * What the record describes. `claim`: a bridge that a lab network has reserved. `saved`: a node in a snapshot.
-   * `note`: a snapshot operation in progress. `links`: the link faults of a node.
-   */
-  readonly kind: 'node' | 'network' | 'claim' | 'snapshot' | 'saved' | 'note' | 'links';
+  /** What the record describes. */
+  readonly kind:
+    | 'node'
+    | 'network'
+    | 'claim' // A bridge that a lab network has reserved.
+    | 'snapshot'
+    | 'saved' // A node in a snapshot.
+    | 'note' // A snapshot operation in progress.
+    | 'links'; // The link faults of a node.
   /** String properties, e.g. `host`. Which ones exist depends on `kind`. */
   readonly facts: Readonly<Record<string, string>>;
   readonly labels: Readonly<Record<string, string>>;
-  /** Whether an instance uses this profile. */
+  /** Whether an instance uses this profile. Only the instance that the record describes ever does. */
   readonly isUsed: boolean;
 }
 
@@ -31,7 +35,7 @@ interface ProfileResponse {
 const factPrefix = 'user.quorate.';
 const labelPrefix = 'user.quorate-label.';
 
-const kinds: readonly IncusRecord['kind'][] = ['node', 'network', 'claim', 'snapshot', 'saved', 'note', 'links'];
+const recordKinds: readonly IncusRecord['kind'][] = ['node', 'network', 'claim', 'snapshot', 'saved', 'note', 'links'];
 
 /** Lists all records of the project. */
 export async function listRecords(api: IncusApi): Promise<readonly IncusRecord[]> {
@@ -48,7 +52,7 @@ export async function listRecords(api: IncusApi): Promise<readonly IncusRecord[]
 /** Parses a profile into a record. Returns null for a profile that Quorate did not create. */
 export function readRecord({ name, config, used_by: usedBy }: ProfileResponse): IncusRecord | null {
   const { kind: storedKind, ...facts } = pickPrefixed(factPrefix, config);
-  const kind = kinds.find((knownKind) => knownKind === storedKind);
+  const kind = recordKinds.find((knownKind) => knownKind === storedKind);
   if (kind === undefined) return null;
   return { name, kind, facts, labels: pickPrefixed(labelPrefix, config), isUsed: (usedBy ?? []).length > 0 };
 }

@@ -76,6 +76,10 @@ const info: Omit<RecipeInfo, 'actions'> = {
 /** The output of the agent and of the tools for LVM and DRBD. Its lines have no timestamps. */
 const agentLog: LogFile = { name: 'openattic', path: '/var/log/openattic.log', format: {} };
 
+/** Returns the commands that point every host to the new primary after a failover in a trial. */
+const pointHostsToNewPrimary = (_drill: unknown, nodes: readonly string[], primary: string) =>
+  nodes.map((node) => pointHostToDatabase(node, primary));
+
 /**
  * The openATTIC recipe: several storage hosts that are managed as one, because they share a PostgreSQL database. A
  * command on any host is forwarded to the host that owns the object.
@@ -113,11 +117,8 @@ export const openattic = defineRecipe({
   ],
   troubles: openatticTroubles,
   createComparer: () => postgresReplicaComparer,
-  // After a failover in a trial, the second argument points every host to the new primary.
   canary: {
-    ...createPostgresClientSpec(openatticDatabaseName, (_drill, nodes, primary) =>
-      nodes.map((node) => pointHostToDatabase(node, primary)),
-    ),
+    ...createPostgresClientSpec(openatticDatabaseName, pointHostsToNewPrimary),
     // The test client connects to 127.0.0.1, because pg_hba.conf only lists the other hosts.
     client: (from) => createPostgresTestClient(from, openatticDatabaseName, '127.0.0.1'),
   },

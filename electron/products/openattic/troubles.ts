@@ -6,16 +6,16 @@ import { openatticDatabaseName, databaseIni } from './commands.ts';
 const readIniValue = (key: string) => `$(sed -n 's/^${key} *= *//p' ${databaseIni})`;
 
 /** A shell line that exports the host's current connection settings for libpq. */
-const exportConnection = `export PGHOST=${readIniValue('host')} PGUSER=${readIniValue('user')} PGDATABASE=${readIniValue('name')} PGPASSWORD=${readIniValue('password')}`;
+const exportConnectionLine = `export PGHOST=${readIniValue('host')} PGUSER=${readIniValue('user')} PGDATABASE=${readIniValue('name')} PGPASSWORD=${readIniValue('password')}`;
 
 /**
- * Declares a trouble that runs a script on node-2. The node is named directly because it has no replica of the
- * database, and so no role such as follower.
+ * Declares a trouble that runs a script on node-2, and expects a warning about that node. The node is named directly
+ * because it has no replica of the database, and so no role such as follower.
  */
-const onHost = (name: string, title: string, run: string, repairScript?: string): Trouble => ({
+const defineHostTrouble = (name: string, title: string, faultScript: string, repairScript?: string): Trouble => ({
   name,
   title,
-  stage: [{ on: 'node-2', run }],
+  stage: [{ on: 'node-2', run: faultScript }],
   says: { about: 'node-2' },
   ...(repairScript === undefined ? {} : { mend: [{ on: 'node-2', run: repairScript }] }),
 });
@@ -25,12 +25,12 @@ const onHost = (name: string, title: string, run: string, repairScript?: string)
  * Quorate must show.
  */
 export const openatticTroubles: RecipeTroubles = {
-  client: { ...psqlClient(openatticDatabaseName, exportConnection), works: 'oaconfig hosts' },
+  client: { ...psqlClient(openatticDatabaseName, exportConnectionLine), works: 'oaconfig hosts' },
   troubles: [
     ...nodeTroubles({ leader: 'database' }),
     ...postgresPrimaryTroubles(openatticDatabaseName),
     {
-      ...onHost(
+      ...defineHostTrouble(
         'wrong-host',
         'A host has a wrong address of the database',
         `sed -i 's/^host .*/host     = localhost/' ${databaseIni}`,
@@ -38,10 +38,11 @@ export const openatticTroubles: RecipeTroubles = {
       challenge: {
         level: 'medium',
         report: '`oaconfig hosts` fails on one host, and works on the others.',
+        // The first hint.
         look: `Compare ${databaseIni} on the hosts.`,
       },
     },
     // The brackets keep the pattern from matching the shell that runs this script.
-    onHost('agent-hangs', 'The agent of a host hangs', 'pkill -STOP -f "oa-agen[t]"'),
+    defineHostTrouble('agent-hangs', 'The agent of a host hangs', 'pkill -STOP -f "oa-agen[t]"'),
   ],
 };

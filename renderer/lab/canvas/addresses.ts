@@ -14,11 +14,11 @@ export interface MovingAddress {
 }
 
 /** Lists the lab's virtual IP addresses with the nodes that hold them, for display on the nodes' cards. */
-export function listMovingAddresses({ entities }: LabView): readonly MovingAddress[] {
-  const addresses = (entities?.entities ?? []).filter(({ kind }) => kind === 'address');
-  return addresses.map((one) => {
-    const isKnown = entities?.answers === true && one.state !== 'unknown';
-    const address = one.facts.find(({ id }) => id === 'address')?.value ?? '';
-    return { name: one.name, address, nodes: isKnown ? listEntityHolders(one) : [], isKnown };
+export function listMovingAddresses({ entities: entitiesView }: LabView): readonly MovingAddress[] {
+  const addresses = (entitiesView?.entities ?? []).filter(({ kind }) => kind === 'address');
+  return addresses.map((entity) => {
+    const isKnown = entitiesView?.answers === true && entity.state !== 'unknown';
+    const address = entity.facts.find(({ id }) => id === 'address')?.value ?? '';
+    return { name: entity.name, address, nodes: isKnown ? listEntityHolders(entity) : [], isKnown };
   });
 }

@@ -52,9 +52,9 @@
         {/each}
       </dl>
     {/if}
-    <Findings {view} />
+    <Findings experiment={view} />
     {#if view.at !== null}
-      <Plot {view} atLeast={isBusy ? (Math.floor(view.duration / axisStepMs) + 1) * axisStepMs : minAxisMs} />
+      <Plot {view} minDurationMs={isBusy ? (Math.floor(view.duration / axisStepMs) + 1) * axisStepMs : minAxisMs} />
     {/if}
   </div>
 </ConductedPanel>

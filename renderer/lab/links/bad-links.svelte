@@ -21,18 +21,17 @@
   const lab = getLab();
   const words = labWords.links;
   const maxRows = 24;
-  // `all` has every faulty link. If the cuts form a partition, `sides` describes it, and `others` has the links that
-  // are not part of it. A bridge is a node that can still reach all sides.
-  const { all, sides, otherFaults: others } = $derived(lab.faults);
+  const { all: faultyLinks, sides: partition, otherFaults: linksOutsidePartition } = $derived(lab.faults);
   const listedLinks = $derived(
-    node === undefined ? others : all.filter(({ from, to }) => from === node || to === node),
+    node === undefined ? linksOutsidePartition : faultyLinks.filter(({ from, to }) => from === node || to === node),
   );
+  /** The sides of the partition, followed by the bridges: the nodes that can still reach all sides. */
   const partitionGroups = $derived(
-    node !== undefined || sides === null
+    node !== undefined || partition === null
       ? []
       : [
-          ...sides.groups.map((nodes, index) => ({ name: words.sideTitle(getSideLetter(index)), nodes })),
-          ...(sides.bridges.length === 0 ? [] : [{ name: words.bridge, nodes: sides.bridges }]),
+          ...partition.groups.map((nodes, index) => ({ name: words.sideTitle(getSideLetter(index)), nodes })),
+          ...(partition.bridges.length === 0 ? [] : [{ name: words.bridge, nodes: partition.bridges }]),
         ],
   );
   const rows = $derived(

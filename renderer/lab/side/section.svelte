@@ -9,29 +9,30 @@
     /** A note at the right of the title, such as the source or the age of the content. */
     note?: Snippet | string;
     /** Marks the content as possibly outdated. The note then says when it was observed. */
-    old?: boolean;
-    /** If set, makes the section collapsible, and `true` collapses it at first. */
-    folded?: boolean;
+    isStale?: boolean;
+    /** Whether a collapsible section is collapsed at first. If omitted, the section is not collapsible. */
+    startsCollapsed?: boolean;
     children: Snippet;
   }
-  let { title, note, old = false, folded, children }: Props = $props();
+  let { title, note, isStale = false, startsCollapsed, children }: Props = $props();
 
   /** Derived separately from `isOpen`, so that the user's choice is reset only when this value changes. */
-  const beginsOpen = $derived(folded === false);
+  const beginsOpen = $derived(startsCollapsed === false);
   let isOpen = $derived(beginsOpen);
+  const isCollapsible = $derived(startsCollapsed !== undefined);
 </script>
 
 {#snippet heading()}
   <h3>
-    {#if folded !== undefined}<span class="arrow"><Icon icon={ChevronRight} size={14} /></span>{/if}
+    {#if isCollapsible}<span class="arrow"><Icon icon={ChevronRight} size={14} /></span>{/if}
     {title}{#if note !== undefined}<small>
         {#if typeof note === 'string'}{note}{:else}{@render note()}{/if}
       </small>{/if}
   </h3>
 {/snippet}
 
-<section class:old aria-label={title}>
-  {#if folded === undefined}
+<section class:old={isStale} aria-label={title}>
+  {#if !isCollapsible}
     {@render heading()}
     {@render children()}
   {:else}

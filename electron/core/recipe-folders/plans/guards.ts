@@ -15,8 +15,8 @@ import { isOnlyPrimary, type MemberRemoval } from './refusals.ts';
 
 /**
  * Builds the steps that check an action of a recipe folder for data loss before it runs. The guard gets the changes
- * that the action makes (promote, erase or start a replica), and a comparer (`copies`) that finds out which writes each
- * replica has.
+ * that the action makes (promote, erase or start a replica), and a comparer that finds out which writes each replica
+ * has.
  */
 export function buildActionGuard(file: RecipeFile, action: FileAction, request: ActionRequest): readonly GuardStep[] {
   const isEffectUnknown = getActionEffect(file, action) === 'unknown';
@@ -39,8 +39,8 @@ export function buildActionGuard(file: RecipeFile, action: FileAction, request: 
 
 /**
  * Translates an action's declared effect into the changes to one database that the guard has to check. Erasing a
- * replica is checked in any database. Promotions and split brains only concern databases without voting. If the effect
- * is unknown, both a promotion and the erasure of either side of a split brain are checked.
+ * replica is checked in any database. Promotions and split brains only concern databases without elections. If the
+ * effect is unknown, both a promotion and the erasure of either side of a split brain are checked.
  */
 function listChanges(
   file: RecipeFile,
@@ -60,34 +60,36 @@ function listChanges(
       : [{ does: 'promote', database, candidate: node, exceptNodes: listNodesBeyondCut(view, node) } as const];
   if (effect === 'promotes node') {
     // If some databases name this action as their `promote`, it affects only those. Otherwise it affects all.
-    const promoted = file.databases.filter(({ promote }) => promote === action.id);
-    return promoted.length === 0 || promoted.some(({ id }) => id === database.id) ? promoteThisNode : [];
+    const promotedDatabases = file.databases.filter(({ promote }) => promote === action.id);
+    return promotedDatabases.length === 0 || promotedDatabases.some(({ id }) => id === database.id)
+      ? promoteThisNode
+      : [];
   }
   const { leaders } = getTally(database);
   // The failover manager chooses which side of a split brain is erased, so check both sides.
-  const eraseEitherSide = (leaders.length > 1 ? leaders : []).map(
-    (one) => ({ does: 'erase', database, node: one }) as const,
-  );
+  const isSplit = leaders.length > 1;
+  const eraseEitherSide = (isSplit ? leaders : []).map((one) => ({ does: 'erase', database, node: one }) as const);
   if (effect === 'ends split') return eraseEitherSide;
   // The effect is unknown. Without a primary the action is more likely a repair than a promotion, unless it declares
   // that it loses data.
-  if (leaders.length === 0 && action.loses === null) return [];
+  const declaresDataLoss = action.loses !== null;
+  if (leaders.length === 0 && !declaresDataLoss) return [];
   return [{ does: 'promote', database, afterFaults: true }, ...eraseEitherSide];
 }
 
 /** Builds the steps that check for data loss before an action starts those servers of its node that are down. */
-export function buildStartGuard(file: RecipeFile, action: string, request: ActionRequest): readonly Step[] {
+export function buildStartGuard(file: RecipeFile, actionId: string, request: ActionRequest): readonly Step[] {
   const { node } = request;
   if (node === null || !canStartLoseWrites(file)) return [];
   const changes = requireView(request)
     .databases.filter((database) => !hasVotes(database) && !respondsWithRole(database, node))
     .map((database): GuardedChange => ({ does: 'start', database, node }));
-  const guarded = {
+  const guardInput = {
     changes,
     comparer: new FolderReplicaComparer(file, request),
-    consent: getActionConsent(action, request),
+    consent: getActionConsent(actionId, request),
   };
-  return guardSteps('guard-start', guarded, `Check that ${node} starts with its writes`);
+  return guardSteps('guard-start', guardInput, `Check that ${node} starts with its writes`);
 }
 
 /**
@@ -96,15 +98,15 @@ export function buildStartGuard(file: RecipeFile, action: string, request: Actio
  */
 export function buildRemovalGuard(
   file: RecipeFile,
-  lab: MemberRemoval,
+  removal: MemberRemoval,
   databases: readonly DatabaseView[],
 ): readonly Step[] {
-  const { node } = lab;
+  const { node } = removal;
   // A node is new if it has not finished its setup.
-  const isNew = !requireView(lab).nodes.some(({ name, unfinished }) => name === node && unfinished !== true);
+  const isNew = !requireView(removal).nodes.some(({ name, unfinished }) => name === node && unfinished !== true);
   const changes = databases.map((database): GuardedChange =>
     isOnlyPrimary(database, node) ? { does: 'promote', database } : { does: 'erase', database, node, isNew },
   );
-  const consent = getRemovalConsent(lab);
-  return guardSteps(`guard:${node}`, { changes, comparer: new FolderReplicaComparer(file, lab), consent });
+  const consent = getRemovalConsent(removal);
+  return guardSteps(`guard:${node}`, { changes, comparer: new FolderReplicaComparer(file, removal), consent });
 }

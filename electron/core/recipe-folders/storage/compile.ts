@@ -11,13 +11,12 @@ import { readRecipeCached } from './read-cached.ts';
 import { getRecipeImageName } from './recipe-images.ts';
 import { buildRecipeManifest, computeVersionHash, type RecipeManifest } from './version.ts';
 
-/**
- * One valid version of a recipe folder: its hash, its manifest, the parsed file, and the `Recipe` made from that file.
- * The manifest is what a lab stores in a label: the text of recipe.yaml, and the digests of the other files.
- */
+/** One valid version of a recipe folder. */
 export interface CompiledVersion {
   readonly hash: string;
+  /** What a lab stores in a label: the text of recipe.yaml, and the digests of the other files. */
   readonly manifest: RecipeManifest;
+  /** The parsed recipe.yaml. */
   readonly file: RecipeFile;
   readonly recipe: Recipe;
 }
@@ -31,41 +30,45 @@ export interface CompileResult {
 }
 
 /**
- * A function that reads a recipe.yaml. Only new versions get the full checks, so that a stricter check never breaks an
- * existing lab.
+ * A function that parses and checks the text of a recipe.yaml. The caller chooses it, because only new versions get the
+ * full checks. That way, a stricter check never breaks an existing lab.
  */
 export type RecipeTextReader = (text: string) => Omit<RecipeFileResult, 'locateScriptLine'>;
 
 /** Compiles the text of a recipe.yaml into a recipe whose deploy stores the manifest in the lab's labels. */
 export function compileRecipe(
   manifest: RecipeManifest,
-  readText: RecipeTextReader = readRecipeCached,
+  parseText: RecipeTextReader = readRecipeCached,
   fileName = 'recipe.yaml',
 ): CompileResult {
-  const parsed = readText(manifest.text);
+  const parsed = parseText(manifest.text);
   const problems = parsed.problems.map((problem) => ({ ...problem, file: fileName }));
   const warnings = parsed.warnings.map((warning) => ({ ...warning, file: fileName }));
-  if (parsed.recipe === null) return { version: null, problems, warnings };
+  const recipeFile = parsed.recipe;
+  if (recipeFile === null) return { version: null, problems, warnings };
   const hash = computeVersionHash(manifest);
-  const baseRecipe = toRecipe(parsed.recipe, { image: getRecipeImageName(parsed.recipe.name, manifest.build) });
-  const deploy: Recipe['deploy'] = (lab) => baseRecipe.deploy(lab).map((step) => withLabel(step, manifest));
+  const baseRecipe = toRecipe(recipeFile, { image: getRecipeImageName(recipeFile.name, manifest.build) });
+  const deploy: Recipe['deploy'] = (lab) => baseRecipe.deploy(lab).map((step) => withManifestLabel(step, manifest));
   const recipe = { ...baseRecipe, version: hash, deploy };
-  return { version: { hash, manifest, file: parsed.recipe, recipe }, problems, warnings };
+  return { version: { hash, manifest, file: recipeFile, recipe }, problems, warnings };
 }
 
 /**
  * Compiles a whole recipe folder, and reports all its problems, in this order: those of recipe.yaml, a second recipe
  * file, those of the Dockerfile, and those found while the folder was read.
  */
-export function compileFolder({ files, problems }: FolderFiles, readText?: RecipeTextReader): CompileResult {
-  const [recipeFile, duplicate] = files.filter(({ path }) => isRecipeYamlPath(path));
+export function compileFolder(
+  { files, problems: readProblems }: FolderFiles,
+  parseText?: RecipeTextReader,
+): CompileResult {
+  const [recipeYaml, duplicate] = files.filter(({ path }) => isRecipeYamlPath(path));
   const dockerfile = files.find(({ path }) => path === 'Dockerfile');
-  // A file that was rejected while the folder was read is absent from `files` too, so report a missing file only if
-  // there are no other problems.
+  // A file that was rejected while the folder was read is absent from `files` too. So report a missing file only if
+  // reading found no problems.
   const reportMissing = (file: string, fix?: string) =>
-    problems.length > 0 ? [] : [createFileProblem(file, 'It is missing.', fix)];
+    readProblems.length > 0 ? [] : [createFileProblem(file, 'It is missing.', fix)];
   const compiled =
-    recipeFile === undefined ? null : compileRecipe(buildRecipeManifest(files), readText, recipeFile.path);
+    recipeYaml === undefined ? null : compileRecipe(buildRecipeManifest(files), parseText, recipeYaml.path);
   const dockerfileText = dockerfile === undefined ? null : (decodeUtf8Text(dockerfile.content) ?? '');
   const hasUpgrade = compiled?.version?.file.upgrade != null;
   const lacksVersionLine = hasUpgrade && dockerfileText !== null && !hasVersionLine(dockerfileText);
@@ -73,7 +76,7 @@ export function compileFolder({ files, problems }: FolderFiles, readText?: Recip
     ...(compiled?.problems ?? reportMissing('recipe.yaml')),
     ...(duplicate === undefined
       ? []
-      : [createFileProblem(duplicate.path, `The folder also has ${recipeFile?.path}.`, 'Remove one.')]),
+      : [createFileProblem(duplicate.path, `The folder also has ${recipeYaml?.path}.`, 'Remove one.')]),
     ...(dockerfileText === null
       ? reportMissing('Dockerfile', 'The smallest has one line: `FROM quorate/node`.')
       : checkDockerfile(dockerfileText)),
@@ -86,7 +89,7 @@ export function compileFolder({ files, problems }: FolderFiles, readText?: Recip
           ),
         ]
       : []),
-    ...problems,
+    ...readProblems,
   ];
   return {
     version: allProblems.length > 0 ? null : (compiled?.version ?? null),
@@ -99,7 +102,7 @@ export function compileFolder({ files, problems }: FolderFiles, readText?: Recip
  * Adds the manifest as a label to the networks that a step creates. Only networks store it: they are created first, and
  * stay while nodes come and go.
  */
-function withLabel(step: Step, manifest: RecipeManifest): Step {
+function withManifestLabel(step: Step, manifest: RecipeManifest): Step {
   if (step.kind !== 'networks') return step;
   const manifestLabel = { [labelKeys.recipeFile]: JSON.stringify(manifest) };
   return { ...step, networks: step.networks.map((one) => ({ ...one, labels: { ...one.labels, ...manifestLabel } })) };

@@ -36,7 +36,6 @@ interface CheckedFiles {
  * - Direct: the `load` script runs on the writer (the node that accepts writes), and replaces the data.
  * - Staged, if the recipe has `switchOver`: the `load` script stages the data on every member, and the steps of
  *   `switchOver` then make all members switch to it.
- * In the steps, a `server` is what a script needs to run in one node: the lab, the node's workspace and the operator.
  * @throws LabError 'input/invalid'
  */
 export function planScriptedLoad(scripts: DataScripts, files: CheckedFiles, context: LoadContext): DataLoad {
@@ -50,11 +49,11 @@ export function planScriptedLoad(scripts: DataScripts, files: CheckedFiles, cont
       `${name} was checked on ${workspace.node}, but ${writer} takes the writes now. Nothing was changed.`,
       { field: 'lab', fix: 'Load it again.' },
     );
-  // Whether the present data may have been replaced, so that a failure needs a rollback.
-  let mayBeReplaced = false;
+  // True once the present data may have been replaced.
+  let needsRollback = false;
   const loadFailurePrefix = `${name} could not be loaded`;
-  /** Builds a step that runs a function with the workspace of the checked files. The function may return a summary. */
-  const step = (id: string, title: string, run: (server: DataServer) => Promise<string | void>): Step => ({
+  /** Builds a step that runs a function on the server that has the checked files. The function may return a summary. */
+  const buildStep = (id: string, title: string, run: (server: DataServer) => Promise<string | void>): Step => ({
     kind: 'procedure',
     id,
     title,
@@ -64,73 +63,78 @@ export function planScriptedLoad(scripts: DataScripts, files: CheckedFiles, cont
   const runScript = async (server: DataServer, call: ScriptCall, failurePrefix: string) =>
     requireSuccess(await attemptScript(scripts, server, call), failurePrefix, server);
   /** The steps that make all members switch to the staged data, with prefixed ids. A direct load has none. */
-  const switchSteps = (prefix: string) =>
+  const buildSwitchSteps = (prefix: string) =>
     scripts.switchOver?.(lab).map((one) => ({ ...one, id: `${prefix}:${one.id}` })) ?? [];
 
-  /** The servers on which `load` runs, each with the file that it gets. */
-  let targets: readonly LoadTarget[] = [];
-  /** Sets `targets`. For a staged load, this copies the file to every member. */
+  /** The workspaces in which `load` runs, each with the file that the script gets. */
+  let loadTargets: readonly LoadTarget[] = [];
+  /** Sets `loadTargets`. For a staged load, this copies the file to every member. */
   const distributeFile = async (server: DataServer) => {
-    targets = isDirect ? [{ workspace: server.workspace }] : await copyToMembers(server, stagingMembers, context);
+    loadTargets = isDirect ? [{ workspace: server.workspace }] : await copyToMembers(server, stagingMembers, context);
   };
   /**
-   * Runs the `load` script on all targets in parallel, and updates `mayBeReplaced`. Returns the first target's output.
+   * Runs the `load` script on all targets in parallel, and updates `needsRollback`. Returns the first target's output.
    */
   const loadOnTargets = async (server: DataServer, variables: CheckedFiles['environment'], failurePrefix: string) => {
     const call = { script: 'load', environment: { ...variables, loadId: randomUUID().slice(0, 8) } } as const;
-    const mayBeReplacedBefore = mayBeReplaced;
-    // `noteSwitch` stores whether the replacement has begun, in case Quorate is interrupted. For a direct load, it
-    // begins now. For a staged load, it begins only once all members have staged the data.
+    const neededRollbackBefore = needsRollback;
+    // Recorded in case Quorate is interrupted. For a direct load, the replacement begins now. For a staged load, it
+    // begins only once all members have staged the data.
     await context.noteSwitch(isDirect);
-    mayBeReplaced ||= isDirect;
+    needsRollback ||= isDirect;
     const loadOn = async ({ workspace: targetWorkspace, ...input }: LoadTarget) => {
       const target = { ...server, workspace: targetWorkspace };
       const result = await attemptScript(scripts, target, { ...call, ...input });
-      // A script that exits with an error (codes 1 to 127) has changed nothing. A script that was killed by a signal
-      // (higher codes) may have replaced the data.
-      if (result.exitCode > 0 && result.exitCode <= commandNotFoundExitCode) mayBeReplaced = mayBeReplacedBefore;
+      // A script that exits with an error has changed nothing. One that a signal killed has a higher exit code, and may
+      // have replaced the data.
+      const exitedWithError = result.exitCode > 0 && result.exitCode <= commandNotFoundExitCode;
+      if (exitedWithError) needsRollback = neededRollbackBefore;
       return requireSuccess(result, failurePrefix, target);
     };
-    const [output = ''] = await waitForAllResults(targets.map(loadOn));
-    mayBeReplaced = true;
+    const [output = ''] = await waitForAllResults(loadTargets.map(loadOn));
+    needsRollback = true;
     if (!isDirect) await context.noteSwitch(true);
     return output;
   };
 
-  const prepareStep = step('prepare', `Prepare ${name} beside the present data`, async (server) =>
+  const prepareStep = buildStep('prepare', `Prepare ${name} beside the present data`, async (server) =>
     context.report(
       parseDataDescription(await runScript(server, { script: 'prepare', environment }, loadFailurePrefix)),
     ),
   );
-  const backUpStep = step('keep', 'Save the present data', async (server) => {
+  const backUpStep = buildStep('keep', 'Save the present data', async (server) => {
     await distributeFile(server);
     await runScript(server, { script: 'save', environment }, 'The present data could not be saved');
     server.note('Copying it to this computer');
     await earlierData.write(workspace.read(`cat ${getScriptFilePath(server, 'save')}`, server.signal));
   });
-  const replaceStep = step('load', isDirect ? `Load ${name}` : `Prepare ${name} on each member`, async (server) => {
-    context.report(parseDataDescription(await loadOnTargets(server, environment, loadFailurePrefix)));
-    return formatDataCounts(counts);
-  });
-  /** Builds the step that uploads the backup (`earlierData`) to a node, and loads it like a user's file. */
-  const rollbackStep = (node: string) =>
-    step(rollbackStepId, 'Restore the earlier data', async (originalServer) => {
+  const replaceStep = buildStep(
+    'load',
+    isDirect ? `Load ${name}` : `Prepare ${name} on each member`,
+    async (server) => {
+      context.report(parseDataDescription(await loadOnTargets(server, environment, loadFailurePrefix)));
+      return formatDataCounts(counts);
+    },
+  );
+  /** Builds the step that uploads the backup to a node, and loads it like a user's file. */
+  const buildRollbackStep = (node: string) =>
+    buildStep(rollbackStepId, 'Restore the earlier data', async (originalServer) => {
       const failurePrefix = 'The earlier data could not be loaded';
       const server = { ...originalServer, workspace: await context.openWorkspace(node) };
       await server.workspace.receive(earlierData.read());
       await unpackWorkspaceFiles(server, ['earlier-data'], { unpacks: scripts.accepts.includes('archives') });
       if (loadDependsOnCheck(scripts))
-        refuseIncomplete(await runScript(server, { script: 'check' }, failurePrefix), failurePrefix);
+        throwIfDataIsLost(await runScript(server, { script: 'check' }, failurePrefix), failurePrefix);
       if (scripts.prepare !== null)
-        refuseIncomplete(await runScript(server, { script: 'prepare' }, failurePrefix), failurePrefix);
+        throwIfDataIsLost(await runScript(server, { script: 'prepare' }, failurePrefix), failurePrefix);
       await distributeFile(server);
       await loadOnTargets(server, {}, failurePrefix);
     });
   return {
     prepare: scripts.prepare === null ? [backUpStep] : [prepareStep, backUpStep],
-    replace: [replaceStep, ...switchSteps('switch')],
+    replace: [replaceStep, ...buildSwitchSteps('switch')],
     confirm: [],
-    rollBack: (node) => (mayBeReplaced ? [rollbackStep(node), ...switchSteps('switch-back')] : []),
+    rollBack: (node) => (needsRollback ? [buildRollbackStep(node), ...buildSwitchSteps('switch-back')] : []),
   };
 }
 
@@ -162,19 +166,17 @@ function copyToMembers(
 }
 
 /**
- * Whether the `load` script may need files that the `check` script has written. That is possible if the recipe accepts
- * extra features such as archives, has a `prepare` script, or uses `$work` in `check`.
- * If `load` needs no such files, a rollback skips `check`, which could refuse the lab's own backup, e.g. of an empty
- * database.
+ * Whether the `load` script may need files that the `check` script has written into the folder `$work`. If not, a
+ * rollback skips `check`, which could refuse the lab's own backup, e.g. of an empty database.
  */
-const loadDependsOnCheck = ({ accepts, prepare, check }: DataScripts): boolean =>
-  accepts.length > 0 || prepare !== null || readsVariable(check, 'work');
+const loadDependsOnCheck = ({ accepts: extraFeatures, prepare, check }: DataScripts): boolean =>
+  extraFeatures.length > 0 || prepare !== null || readsVariable(check, 'work');
 
 /**
  * Fails a rollback if a script's `output` reports an error that loses data. If that rollback counted as done, the only
  * complete backup would be removed.
  */
-function refuseIncomplete(output: string, failurePrefix: string): void {
+function throwIfDataIsLost(output: string, failurePrefix: string): void {
   const loss = parseDataDescription(output).errors.find(({ losesData }) => losesData);
   if (loss !== undefined) throw new LabError('command/failed', `${failurePrefix} completely: ${loss.message}`);
 }
@@ -186,7 +188,7 @@ function refuseIncomplete(output: string, failurePrefix: string): void {
  */
 export function requireAllMembers(lab: LabContext): readonly string[] {
   const members = requireView(lab).nodes.filter(
-    ({ auxiliary, outside }) => auxiliary === undefined && outside !== true,
+    ({ auxiliary, outside: isOutsideCluster }) => auxiliary === undefined && isOutsideCluster !== true,
   );
   const unavailableMembers = members.filter(({ state, cut }) => state !== 'running' || cut).map(({ name }) => name);
   if (unavailableMembers.length === 0) return members.map(({ name }) => name);

@@ -56,8 +56,9 @@ export const renamedStepIds: Readonly<Record<string, Readonly<Record<string, str
 };
 
 /**
- * The values of `find` variables for stored progress from releases whose walkthroughs named fixed nodes, by the name of
- * the walkthrough. A lab that was left halfway has to continue with these nodes.
+ * A walkthrough looks up nodes in its lab, such as the leader, and stores them in variables. Earlier releases named
+ * fixed nodes instead, and a lab that was left halfway has to continue with those. These are the variables' values for
+ * such a lab, by the name of the walkthrough.
  */
 export const legacyFoundNodes: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'first-lab': { leader: 'node-1', other: 'node-2' },

@@ -3,9 +3,8 @@ import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
 import { nodeTimers, getMsUntilAlignedTick } from '../../../lib/node-timers.ts';
 
 /**
- * The interval between two polls, the shorter one after a poll that saw a retransmission, and the timeout for a poll.
- * The leader of dqlite sends to each member every 500 ms, so with {@link retransmissionLimits} a broken connection is
- * detected in less than 2 s.
+ * The timing of the polls. The leader of dqlite sends to each member every 500 ms, so with {@link retransmissionLimits}
+ * a broken connection is detected in less than 2 s.
  */
 const timingMs = { interval: 500, shortInterval: 200, timeout: 1000 };
 
@@ -24,7 +23,7 @@ const countExtraRetransmissions = (linkDelayMs: number): number =>
 
 /** A TCP connection that a node has opened. */
 export interface TcpConnection {
-  /** The local address and port as printed. Together with `peer`, they identify the connection. */
+  /** The local address and port in hexadecimal. Together with `peer`, they identify the connection. */
   readonly local: string;
   /** The remote address, e.g. `172.28.31.12:8443`. */
   readonly peer: string;
@@ -56,8 +55,8 @@ export function parseTcpConnections(text: string): readonly TcpConnection[] {
  */
 export class PeerReachability {
   #pollNumber = 0;
-  /** By connection: whether it works, and the number of the poll since which that has been so. */
-  #connectionStates = new Map<string, { readonly works: boolean; readonly since: number }>();
+  /** By connection: whether it works, and since which poll. */
+  #connectionStates = new Map<string, { readonly works: boolean; readonly sincePoll: number }>();
   /** By peer: the number of the poll since which it has been unreachable. */
   #unreachableSinceByPeer = new Map<string, number>();
 
@@ -70,8 +69,9 @@ export class PeerReachability {
    */
   update(connections: readonly TcpConnection[], linkDelayMs = 0): ReadonlySet<string> {
     this.#pollNumber++;
-    const connectionStates = new Map<string, { works: boolean; since: number }>();
-    // By peer: the latest poll in which one of its connections started to work, and to fail. 0 means none.
+    const connectionStates = new Map<string, { works: boolean; sincePoll: number }>();
+    // By peer: the number of the latest poll in which one of its connections started to work, and to fail. 0 means
+    // never.
     const latestChanges = new Map<string, { workingSince: number; failingSince: number }>();
     for (const { local, peer, established, retransmissions: retransmitCount } of connections) {
       const baseLimit = established ? retransmissionLimits.established : retransmissionLimits.connecting;
@@ -79,21 +79,22 @@ export class PeerReachability {
       const works = established && retransmitCount === 0;
       const key = `${local} ${peer}`;
       const previous = this.#connectionStates.get(key);
-      const since = previous?.works === works ? previous.since : this.#pollNumber;
+      const sincePoll = previous?.works === works ? previous.sincePoll : this.#pollNumber;
       // An undecided connection keeps its previous state.
       if (!works && !fails) {
         if (previous !== undefined) connectionStates.set(key, previous);
         continue;
       }
-      connectionStates.set(key, { works, since });
+      connectionStates.set(key, { works, sincePoll });
       const latestChange = latestChanges.get(peer) ?? { workingSince: 0, failingSince: 0 };
-      if (works) latestChange.workingSince = Math.max(latestChange.workingSince, since);
-      else latestChange.failingSince = Math.max(latestChange.failingSince, since);
+      if (works) latestChange.workingSince = Math.max(latestChange.workingSince, sincePoll);
+      else latestChange.failingSince = Math.max(latestChange.failingSince, sincePoll);
       latestChanges.set(peer, latestChange);
     }
     this.#connectionStates = connectionStates;
     for (const [peer, { workingSince, failingSince }] of latestChanges) {
-      // A tie counts as unreachable, except in the initial poll, where it is unknown which connection is newer.
+      // If one connection starts to fail in the same poll as another starts to work, the peer counts as unreachable.
+      // The initial poll is an exception, because the failing connection may be much older.
       const initialPollNumber = 1;
       const isTieAfterInitialPoll = failingSince === workingSince && failingSince > initialPollNumber;
       if (failingSince > workingSince || isTieAfterInitialPoll) this.#unreachableSinceByPeer.set(peer, failingSince);
@@ -111,17 +112,17 @@ export class PeerReachability {
 export class UnreachablePeers {
   #sockets: NodeSockets | null = null;
   #reachability = new PeerReachability();
-  #peers: ReadonlySet<string> = new Set();
+  #unreachablePeers: ReadonlySet<string> = new Set();
   #cancelPoll: () => void = () => {};
 
   constructor(
     private readonly onChange: () => void,
-    private readonly linkDelay: () => number,
+    private readonly getLinkDelayMs: () => number,
   ) {}
 
   /** The addresses of the unreachable members, e.g. `172.28.31.12:8443`. */
   get peers(): ReadonlySet<string> {
-    return this.#peers;
+    return this.#unreachablePeers;
   }
 
   /** Switches to another leader. @param sockets the sockets of the leader's node, or null while there is no leader */
@@ -130,7 +131,7 @@ export class UnreachablePeers {
     this.#cancelPoll();
     this.#sockets = sockets;
     this.#reachability = new PeerReachability();
-    this.#peers = new Set();
+    this.#unreachablePeers = new Set();
     if (sockets !== null) void this.#poll(sockets);
   }
 
@@ -162,8 +163,8 @@ export class UnreachablePeers {
       () => void this.#poll(sockets),
     );
     if (connections === null) return;
-    const previousPeers = [...this.#peers].join();
-    this.#peers = this.#reachability.update(connections, this.linkDelay());
-    if ([...this.#peers].join() !== previousPeers) this.onChange();
+    const previousPeers = [...this.#unreachablePeers].join();
+    this.#unreachablePeers = this.#reachability.update(connections, this.getLinkDelayMs());
+    if ([...this.#unreachablePeers].join() !== previousPeers) this.onChange();
   }
 }

@@ -21,7 +21,7 @@ import {
 import { getActiveBackupNode } from './actions/guards.ts';
 import {
   predictActiveNodes,
-  buildFollowCommands as followSource,
+  buildFollowCommands,
   saveRoles,
   buildPromoteCommand,
   buildRepointCommands,
@@ -47,11 +47,9 @@ const readDigest = async (operator: Operator, node: string): Promise<string> =>
 
 /**
  * Tells drills how to write to, kill and fail over the Northbound of the active-backup recipe. The test client knows
- * all servers, and backups refuse its writes. Nothing fails over automatically, so a drill runs the commands that an
- * administrator would run: `promote` makes a backup (the successor) active, and `rejoin` later makes the lost node its
- * backup. The source of a backup is the server from which it replicates. `byHand` names the actions with which an
- * experiment promotes and rejoins. Its `replaceCopies` lists the actions that overwrite replicas without having a
- * `force` setting.
+ * all servers, and backups refuse its writes.
+ * Nothing fails over automatically, so a drill runs the commands that an administrator would run: `promote` makes a
+ * backup (the successor) active, and `rejoin` later makes the lost node its backup.
  */
 export const activeBackupCanary: CanarySpec = {
   database: 'nb',
@@ -61,10 +59,10 @@ export const activeBackupCanary: CanarySpec = {
   startServer: startWithSavedOptions,
   byHand: {
     promoteActionId: 'promote',
-    // A node that is still active (`leads`) has split the database. The action `mend` repairs that, and the survivor's
-    // rows win. A backup only has to change its source, with the action `repoint`.
-    chooseFollowAction: (node, survivor, leads) =>
-      leads ? { action: 'mend', node: survivor } : { action: 'repoint', node, settings: { source: survivor } },
+    // A node that is still active has split the database. The action `mend` repairs that by keeping the survivor's
+    // rows. A backup only has to change its source, the server from which it replicates.
+    chooseFollowAction: (node, survivor, isActive) =>
+      isActive ? { action: 'mend', node: survivor } : { action: 'repoint', node, settings: { source: survivor } },
     replaceCopies: ['mend', 'demote'],
     digest: readDigest,
     holdWrites: (node) => holdWrites({ node, database: activeBackupDatabases[0] }),
@@ -104,59 +102,55 @@ function planPromotion({ view, target, fault }: DrillRequest): Promotion | null 
   return successor === undefined ? null : { successor, promotedDatabases };
 }
 
-/**
- * Describes the lab after the promotion.
- * - `successorServer`: the successor's addresses.
- * - `northd`: the servers to which northd on the successor connects, or null if northd does not move.
- * - `buildSaveRoles`: builds the command that saves a node's roles for its next start, given the node's source, or null
- *   for the active node.
- */
-function describeStateAfterPromotion(drill: DrillRequest, { successor, promotedDatabases }: Promotion) {
+/** Predicts the lab's state after the promotion, from which the promotion and rejoin commands are built. */
+function predictStateAfterPromotion(drill: DrillRequest, { successor, promotedDatabases }: Promotion) {
   const successorServer = getActiveBackupNode(drill, successor);
   const activeNodes = predictActiveNodes(drill, drill.view, promotedDatabases, successorServer);
-  const northdServers = activeNodes?.nb.node === successor ? activeNodes : null;
+  // northd moves to the successor if the Northbound is active there.
+  const movesNorthd = activeNodes?.nb.node === successor;
+  const serversForMovedNorthd = movesNorthd ? activeNodes : null;
+  /** Builds the command that saves a node's roles for its next start. The active node has no `source`. */
   const buildSaveRoles = (node: string, source: ActiveBackupNode | null) => {
+    const isSuccessor = source === null;
     const newSources = Object.fromEntries(promotedDatabases.map(({ id }) => [id, source]));
     return saveRoles(
       node,
       { ...getCurrentSources(drill, drill.view, node), ...newSources },
-      source === null ? northdServers : null,
+      isSuccessor ? serversForMovedNorthd : null,
     );
   };
-  return { successorServer, northd: northdServers, buildSaveRoles };
+  return { successorServer, serversForMovedNorthd, buildSaveRoles };
 }
 
 /**
  * Returns the commands that promote the successor, let the other backups replicate from it, move northd to it, and save
- * the new roles. The fault `process` kills only the Northbound server, and leaves its node running.
+ * the new roles.
  */
 function buildPromotionCommands(
   drill: DrillRequest,
   { successor, promotedDatabases }: Promotion,
 ): readonly NodeCommand[] {
   const { view, nodes, target: lostNode, fault } = drill;
-  const {
-    successorServer,
-    northd: northdServers,
-    buildSaveRoles,
-  } = describeStateAfterPromotion(drill, {
+  const isOnlyServerKilled = fault === 'process';
+  const { successorServer, serversForMovedNorthd, buildSaveRoles } = predictStateAfterPromotion(drill, {
     successor,
     promotedDatabases,
   });
   // Skip nodes that are unreachable, since commands cannot run on them.
-  const others = nodes.filter((node) => node !== successor && node !== lostNode && isNodeReachable(view, node));
-  const stopOldNorthd = fault === 'process' ? [stopNorthd(lostNode)] : [];
+  const otherBackups = nodes.filter((node) => node !== successor && node !== lostNode && isNodeReachable(view, node));
+  const stopOldNorthd = isOnlyServerKilled ? [stopNorthd(lostNode)] : [];
   return [
     ...promotedDatabases.map((database) => buildPromoteCommand(successor, database)),
-    ...others.flatMap((node) =>
+    ...otherBackups.flatMap((node) =>
       promotedDatabases.flatMap((database) => buildRepointCommands(view, node, database, successorServer)),
     ),
-    ...(northdServers === null ? [] : [...stopOldNorthd, startNorthd(successor, northdServers.nb, northdServers.sb)]),
+    ...(serversForMovedNorthd === null
+      ? []
+      : [...stopOldNorthd, startNorthd(successor, serversForMovedNorthd.nb, serversForMovedNorthd.sb)]),
     buildSaveRoles(successor, null),
-    ...others.map((node) => buildSaveRoles(node, successorServer)),
-    // If only the server process was killed, its node still runs, so the role for the server's next start can be saved
-    // at once.
-    ...(fault === 'process' ? [buildSaveRoles(lostNode, successorServer)] : []),
+    ...otherBackups.map((node) => buildSaveRoles(node, successorServer)),
+    // If the lost node still runs, the role for its server's next start can be saved at once.
+    ...(isOnlyServerKilled ? [buildSaveRoles(lostNode, successorServer)] : []),
   ];
 }
 
@@ -171,34 +165,32 @@ function buildRejoinCommands(
   executed: readonly NodeCommand[],
 ): readonly NodeCommand[] {
   const { target: lostNode, fault } = drill;
+  const isOnlyServerKilled = fault === 'process';
   const executedKeys = new Set(executed.map((command) => JSON.stringify(command)));
   const isDone = (command: NodeCommand) => executedKeys.has(JSON.stringify(command));
   const alreadyPromoted = promotedDatabases.filter((database) => isDone(buildPromoteCommand(successor, database)));
-  const {
-    successorServer,
-    northd: northdServers,
-    buildSaveRoles,
-  } = describeStateAfterPromotion(drill, {
+  const { successorServer, serversForMovedNorthd, buildSaveRoles } = predictStateAfterPromotion(drill, {
     successor,
     promotedDatabases: alreadyPromoted,
   });
   // Nothing remains to be done if no database was promoted, or if only the server was killed and its new role was
   // saved, so that it has started as a backup.
-  if (alreadyPromoted.length === 0 || (fault === 'process' && isDone(buildSaveRoles(lostNode, successorServer))))
+  if (alreadyPromoted.length === 0 || (isOnlyServerKilled && isDone(buildSaveRoles(lostNode, successorServer))))
     return [];
-  const northdPidFiles = northdServers === null ? [] : [northdPid];
+  const movesNorthd = serversForMovedNorthd !== null;
+  const northdPidFiles = movesNorthd ? [northdPid] : [];
   const successorCommands = [
-    ...(northdServers === null ? [] : [startNorthd(successor, northdServers.nb, northdServers.sb)]),
+    ...(movesNorthd ? [startNorthd(successor, serversForMovedNorthd.nb, serversForMovedNorthd.sb)] : []),
     buildSaveRoles(successor, null),
   ];
   return [
-    // Unless only its server was killed, the lost node is still starting, so wait for its servers. Also wait for its
-    // northd if that has to be stopped, which only works once it runs.
-    ...(fault === 'process'
+    // Unless only its server was killed, the lost node is still starting, so wait for its servers. If its northd has to
+    // be stopped, wait for that too, because only a running northd can be stopped.
+    ...(isOnlyServerKilled
       ? []
       : [on(lostNode, 'wait-for', ...alreadyPromoted.map(getControlSocket), ...northdPidFiles)]),
-    ...(northdServers === null ? [] : [stopNorthd(lostNode)]),
-    ...alreadyPromoted.flatMap((database) => followSource(drill.view, lostNode, database, successorServer)),
+    ...(movesNorthd ? [stopNorthd(lostNode)] : []),
+    ...alreadyPromoted.flatMap((database) => buildFollowCommands(drill.view, lostNode, database, successorServer)),
     buildSaveRoles(lostNode, successorServer),
     ...successorCommands.filter((command) => !isDone(command)),
   ];

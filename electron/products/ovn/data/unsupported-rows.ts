@@ -23,17 +23,20 @@ export function dropUnsupportedRows(contents: OvsdbContents): readonly string[] 
 /** Whether a value satisfies the size limit and the constraints of its column's type. */
 function fitsColumn(value: Json | undefined, type: ColumnType): boolean {
   if (value === undefined || typeof type === 'string') return true;
-  const { key, value: valueType, max = 1 } = type;
+  // In a schema, `key` is the type of a map's keys, and also that of a set's elements.
+  const { key: keyType, value: valueType, max: maxItems = 1 } = type;
   // A map is `['map', [[key, value], …]]`. Any other value is a set, or a single element.
   const isMap = Array.isArray(value) && value[0] === 'map';
   const items = isMap ? (value[1] as readonly Json[]) : readSetColumn(value);
   const fits = (item: Json) =>
-    isMap && Array.isArray(item) ? fitsBase(item[0], key) && fitsBase(item[1], valueType) : fitsBase(item, key);
-  return (max === 'unlimited' || items.length <= max) && items.every(fits);
+    isMap && Array.isArray(item)
+      ? fitsBaseType(item[0], keyType) && fitsBaseType(item[1], valueType)
+      : fitsBaseType(item, keyType);
+  return (maxItems === 'unlimited' || items.length <= maxItems) && items.every(fits);
 }
 
 /** Whether a single key or value satisfies the enumeration or integer range of its type. */
-function fitsBase(atom: Json | undefined, type: BaseType | undefined): boolean {
+function fitsBaseType(atom: Json | undefined, type: BaseType | undefined): boolean {
   if (atom === undefined || typeof type !== 'object') return true;
   const { minInteger = -Infinity, maxInteger = Infinity } = type;
   if (type.enum !== undefined) return readSetColumn(type.enum as Json).includes(atom);

@@ -7,12 +7,12 @@ import type { DiagramFigure, DiagramPoint, DiagramRect } from './shapes.ts';
 export interface PlacedFigure {
   readonly key: string;
   readonly kind: 'switch' | 'router' | 'line';
-  /** The rectangle that contains all of it. */
+  /** The rectangle that contains the whole figure. */
   readonly bounds: DiagramRect;
-  /** The ids of the objects that it shows. */
+  /** The ids of the network objects that the figure shows. */
   readonly ids: readonly string[];
-  /** Builds the shapes. @param scale the factor for its texts, see {@link getTextScale} */
-  draw(scale: number): DiagramFigure;
+  /** Builds the shapes. @param textScale see {@link getTextScale} */
+  draw(textScale: number): DiagramFigure;
 }
 
 /** Lists the figures of a laid-out diagram in drawing order: the lines, then the boxes. */
@@ -22,24 +22,22 @@ export function listPlacedFigures({ diagram, layout }: LaidOutDiagram): readonly
     if (linePath === undefined) return [];
     const { points, unsharedPoints, label } = linePath;
     const isTraced = line.leavingHopNumbers.some((hop) => hop !== null);
-    const bounds = getEnclosingRect([
-      ...(isTraced ? points : unsharedPoints),
-      label,
-      { x: label.x + label.width, y: label.y + label.height },
-    ]);
+    // Lines can overlap. Only a line on the path of a traced packet also draws the stretch that it shares with others.
+    const drawnPoints = isTraced ? points : unsharedPoints;
+    const bounds = getEnclosingRect([...drawnPoints, label, { x: label.x + label.width, y: label.y + label.height }]);
     return {
       key: line.id,
       kind: 'line',
       bounds,
       ids: line.ports,
-      draw: (scale) => drawDiagramLine(line, linePath, scale),
+      draw: (textScale) => drawDiagramLine(line, linePath, textScale),
     };
   });
   const boxes = diagram.boxes.flatMap((box): PlacedFigure | [] => {
     const bounds = layout.boxes.get(box.id);
     if (bounds === undefined) return [];
     const ids = [box.id, ...box.rows.flatMap(({ id }) => id ?? [])];
-    return { key: box.id, kind: box.kind, bounds, ids, draw: (scale) => drawDiagramBox(box, bounds, scale) };
+    return { key: box.id, kind: box.kind, bounds, ids, draw: (textScale) => drawDiagramBox(box, bounds, textScale) };
   });
   return [...lines, ...boxes];
 }
@@ -55,7 +53,7 @@ export function getEnclosingRect(points: readonly DiagramPoint[]): DiagramRect {
 export const textScales = [1, 1.15, 1.35, 1.6, 2.2, 3.1, 4.6, Infinity];
 
 /**
- * Returns the scale that keeps a text of 12 world units at 11 pixels or more at this zoom. Infinity means that there is
- * no room for any text.
+ * Returns the smallest scale at which a text of 12 diagram units is at least 11 pixels high at this zoom. Infinity
+ * means that there is no room for any text.
  */
 export const getTextScale = (zoom: number): number => textScales.find((scale) => 12 * scale * zoom >= 11) ?? Infinity;

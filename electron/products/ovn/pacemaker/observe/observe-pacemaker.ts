@@ -35,52 +35,54 @@ export interface PacemakerSources {
 }
 
 /** Observes a lab with Pacemaker: Corosync and Pacemaker on each node, and the databases that they manage. */
-export function watchPacemaker(lab: ObservedLab, sources: PacemakerSources): ProductWatch {
-  return new PacemakerWatch(lab, sources);
+export function watchPacemaker(lab: ObservedLab, watchOptions: PacemakerSources): ProductWatch {
+  return new PacemakerWatch(lab, watchOptions);
 }
 
 /**
  * Combines the nodes' reports about Pacemaker with the observations of the managed databases. Each node reports its own
  * view of the cluster. The *best* report stands for the whole cluster: preferably that of the designated controller
- * (DC), in the partition with a quorum. `mon` is the `crm_mon` output in that report.
+ * (DC), in the partition with a quorum.
  */
 class PacemakerWatch implements ProductWatch {
   readonly #nodeSources: NodeSources<PacemakerNodeSource>;
   readonly #getManagedObservations: () => Observations;
   readonly #forecaster: FailoverForecaster;
-  readonly #failureLines: FailureLines;
-  readonly #leaderless = new LeaderlessTimer();
+  readonly #failureLogLines: FailureLines;
+  readonly #leaderlessTimer = new LeaderlessTimer();
   #lastCib: Cib | null = null;
 
   constructor(
     private readonly lab: ObservedLab,
-    private readonly sources: PacemakerSources,
+    private readonly watchOptions: PacemakerSources,
   ) {
     this.#nodeSources = lab.openSources((options) => {
-      const onMembers = () =>
-        this.#nodeSources.all.forEach((source) => source.node !== options.node && source.notifyChange());
-      return new PacemakerNodeSource({ ...options, onMembers, onConfirm: lab.reportUnchanged });
+      const notifyOtherNodes = () =>
+        this.#nodeSources.all.forEach((source) => {
+          if (source.node !== options.node) source.notifyChange();
+        });
+      return new PacemakerNodeSource({ ...options, onMembers: notifyOtherNodes, onConfirm: lab.reportUnchanged });
     });
-    this.#getManagedObservations = lab.nestWatch(sources.openDatabaseWatch);
-    this.#forecaster = lab.add(new FailoverForecaster(lab, sources.resource));
-    this.#failureLines = lab.add(new FailureLines(lab));
+    this.#getManagedObservations = lab.nestWatch(watchOptions.openDatabaseWatch);
+    this.#forecaster = lab.add(new FailoverForecaster(lab, watchOptions.resource));
+    this.#failureLogLines = lab.add(new FailureLines(lab));
   }
 
-  /**
-   * Passes the latest state on to the parts that work in the background: the forecast, and the search for log lines.
-   */
+  /** Passes the latest state on to the background tasks: the forecast, and the search for log lines. */
   react(): void {
-    const { state, leader } = getQuorum(this.#buildMembership());
-    // If no node responds, it is unknown whether there is a designated controller (DC).
-    if (state !== 'unknown') this.#leaderless.record(leader !== null, this.lab.now());
+    const { state, leader } = getQuorum(this.#buildCorosyncMembership());
+    // Corosync's leader is the DC. If no node responds, it is unknown whether there is one.
+    if (state !== 'unknown') this.#leaderlessTimer.record(leader !== null, this.lab.now());
     const bestReport = chooseBestReport(this.#collectReports());
-    const mon = bestReport?.clusterView?.pacemaker;
-    const hasResource = mon?.instances.some(({ id }) => id === this.sources.resource) === true;
+    const crmMon = bestReport?.clusterView?.pacemaker;
+    const hasResource = crmMon?.instances.some(({ id }) => id === this.watchOptions.resource) === true;
     // While the DC's first response is outstanding, the forecast waits for it instead of using a node that has
-    // responded sooner, because the DC has the cached results of earlier simulations.
-    const awaitsDc = this.#nodeSources.get(mon?.dc ?? '')?.asking === true && mon?.dc !== bestReport?.node;
-    this.#forecaster.setState(bestReport !== null && hasResource && !awaitsDc ? { node: bestReport.node, mon } : null);
-    if (mon != null) this.#failureLines.setFailures(mon.failures);
+    // responded sooner, because the DC has cached its earlier forecasts.
+    const awaitsDc = this.#nodeSources.get(crmMon?.dc ?? '')?.asking === true && crmMon?.dc !== bestReport?.node;
+    this.#forecaster.setState(
+      bestReport !== null && hasResource && !awaitsDc ? { node: bestReport.node, mon: crmMon } : null,
+    );
+    if (crmMon != null) this.#failureLogLines.setFailures(crmMon.failures);
   }
 
   /**
@@ -91,28 +93,29 @@ class PacemakerWatch implements ProductWatch {
     const managedObservations = this.#getManagedObservations();
     const reports = this.#collectReports();
     const bestReport = chooseBestReport(reports);
+    // Only the best report needs the inputs from which Pacemaker decides where resources run.
     for (const source of this.#nodeSources.all) source.setRequestsReasons(source.node === bestReport?.node);
-    const source = bestReport === null ? undefined : this.#nodeSources.get(bestReport.node);
+    const bestSource = bestReport === null ? undefined : this.#nodeSources.get(bestReport.node);
     const observed: Observed = {
       source: bestReport === null ? 'crm_mon' : `crm_mon on ${bestReport.node}`,
-      observedAt: source?.lastAnswerAt ?? null,
-      answers: source !== undefined,
+      observedAt: bestSource?.lastAnswerAt ?? null,
+      answers: bestSource !== undefined,
     };
-    const reasons = source?.placementInputs ?? null;
-    this.#lastCib = reasons?.cib ?? this.#lastCib;
-    const entities = buildPacemakerEntities(reports, reasons, this.#lastCib);
-    const mon = bestReport?.clusterView?.pacemaker ?? null;
+    const placementInputs = bestSource?.placementInputs ?? null;
+    this.#lastCib = placementInputs?.cib ?? this.#lastCib;
+    const entities = buildPacemakerEntities(reports, placementInputs, this.#lastCib);
+    const crmMon = bestReport?.clusterView?.pacemaker ?? null;
     const members: readonly MemberView[] =
-      mon === null ? [] : buildPacemakerMembers(mon, observed, (node) => this.#getCorosyncAddress(node));
-    const corosync = markOfflineReplicas(this.#buildMembership(), reports);
+      crmMon === null ? [] : buildPacemakerMembers(crmMon, observed, (node) => this.#getCorosyncAddress(node));
+    const corosync = markOfflineReplicas(this.#buildCorosyncMembership(), reports);
     const addressResourceNames =
-      this.#lastCib === null ? [virtualIpResource] : listAddressResources(this.#lastCib, this.sources.resource);
-    const addresses = entities.filter(({ name }) => addressResourceNames.includes(name));
-    const outlook = mon === null ? { forecast: null, failure: null } : this.#forecaster;
+      this.#lastCib === null ? [virtualIpResource] : listAddressResources(this.#lastCib, this.watchOptions.resource);
+    const addressResources = entities.filter(({ name }) => addressResourceNames.includes(name));
+    const failoverOutlook = crmMon === null ? { forecast: null, failure: null } : this.#forecaster;
     const databases = managedObservations.databases.map((database): DatabaseView => {
-      const outage = mon === null ? null : diagnoseAddressOutage(database, addresses);
+      const outage = crmMon === null ? null : diagnoseAddressOutage(database, addressResources);
       return {
-        ...markOfflineReplicas(addFailoverPredictions(database, outlook), reports),
+        ...markOfflineReplicas(addFailoverPredictions(database, failoverOutlook), reports),
         ...(outage === null ? {} : { outage }),
       };
     });
@@ -148,13 +151,13 @@ class PacemakerWatch implements ProductWatch {
             corosync,
             databases,
             reports,
-            placementInputs: reasons,
-            outlook,
-            findLogLine: this.#failureLines.findLine,
-            addresses,
+            placementInputs: placementInputs,
+            outlook: failoverOutlook,
+            findLogLine: this.#failureLogLines.findLine,
+            addresses: addressResources,
             entities,
             roles: listSelfReportedRoles(databases),
-            resource: this.sources.resource,
+            resource: this.watchOptions.resource,
             running: this.lab.nodes.all
               .filter(({ node }) => this.#nodeSources.get(node)?.answers === true)
               .map(({ node }) => node),
@@ -178,19 +181,19 @@ class PacemakerWatch implements ProductWatch {
     });
   }
 
-  #buildMembership(): DatabaseView {
+  #buildCorosyncMembership(): DatabaseView {
     const reports = this.#collectReports();
     return buildCorosyncView(
       this.lab.nodes.all.map((node, index) => ({
         node: node.node,
         state: node.state,
-        cut: isCut(node, reports[index]?.clusterView?.links?.links[0]?.address),
+        cut: isCutFromCorosync(node, findCorosyncAddress(reports[index]?.clusterView)),
         answers: reports[index]?.answers === true,
         asking: this.#nodeSources.asking(node.node),
         lastAnswerAt: this.#nodeSources.get(node.node)?.lastAnswerAt ?? null,
         clusterView: reports[index]?.clusterView ?? null,
       })),
-      this.#leaderless.since,
+      this.#leaderlessTimer.since,
     );
   }
 
@@ -204,39 +207,48 @@ class PacemakerWatch implements ProductWatch {
   }
 
   #getCorosyncAddress(node: string): string {
-    return this.#nodeSources.get(node)?.clusterView?.links?.links[0]?.address ?? '';
+    return findCorosyncAddress(this.#nodeSources.get(node)?.clusterView) ?? '';
   }
 
   /** Returns whether and when a node has responded, either about the cluster or about a managed database. */
   #observeNode(node: FoundNode, managedObservation: Observed | undefined): Observed {
     const source = this.#nodeSources.get(node.node);
     const lastResponseAt = Math.max(source?.lastAnswerAt ?? 0, managedObservation?.observedAt ?? 0);
+    const hasNeverResponded = lastResponseAt === 0;
     return toObserved('cluster-state', {
-      lastAnswerAt: lastResponseAt === 0 ? null : lastResponseAt,
+      lastAnswerAt: hasNeverResponded ? null : lastResponseAt,
       answers: (node.state === 'running' && source?.answers === true) || managedObservation?.answers === true,
-      asking: lastResponseAt === 0 && this.#nodeSources.asking(node.node),
+      asking: hasNeverResponded && this.#nodeSources.asking(node.node),
     });
   }
 }
 
 /**
- * Whether the node is disconnected from Corosync's network. If the address of its link is unknown, any disconnected
+ * Whether the node is disconnected from Corosync's network. If its address in that network is unknown, any disconnected
  * network counts.
  */
-function isCut(node: FoundNode, linkAddress: string | undefined): boolean {
+function isCutFromCorosync(node: FoundNode, corosyncAddress: string | undefined): boolean {
   const detachedAddresses = listDetachedAddresses(node);
-  return linkAddress === undefined ? detachedAddresses.length > 0 : detachedAddresses.includes(linkAddress);
+  return corosyncAddress === undefined ? detachedAddresses.length > 0 : detachedAddresses.includes(corosyncAddress);
+}
+
+/** Returns the address of a node's first Corosync link, if the node has reported it. */
+function findCorosyncAddress(clusterView: NodeReport['clusterView'] | undefined): string | undefined {
+  return clusterView?.links?.links[0]?.address;
 }
 
 /**
  * Diagnoses why clients cannot write although a server is active: they only know the virtual IP address, and that
  * address is not on the active node. Returns null if the address is there, or if no server is active.
- * @param addresses the resources with that address; empty if they are not known
+ * @param addressResources the resources with that address; empty if they are not known
  */
-export function diagnoseAddressOutage(database: DatabaseView, addresses: readonly EntityView[]): DatabaseOutage | null {
+export function diagnoseAddressOutage(
+  database: DatabaseView,
+  addressResources: readonly EntityView[],
+): DatabaseOutage | null {
   const { leader } = getQuorum(database);
   if (leader === null) return null;
-  for (const entity of addresses) {
+  for (const entity of addressResources) {
     const holders = listEntityHolders(entity);
     if (holders.includes(leader)) continue;
     const where = holders.length === 0 ? 'is on no node' : `is on ${formatList(holders)}, but ${leader} is active`;
