@@ -23,13 +23,13 @@
    */
   interface Props {
     recipe: RecipeCard;
-    /** Whether the deploy buttons are enabled. False while there is no engine. */
-    enabled: boolean;
-    busy: boolean;
+    /** False while there is no engine, or while a deploy is starting. */
+    canDeploy: boolean;
+    isDeploying: boolean;
     onDeploy: () => void;
     onOptions: () => void;
   }
-  let { recipe, enabled, busy, onDeploy, onOptions }: Props = $props();
+  let { recipe, canDeploy, isDeploying, onDeploy, onOptions }: Props = $props();
 
   const shell = getShell();
   const imageStatus = $derived.by(() => {
@@ -40,7 +40,7 @@
   });
   const tagline = $derived(getRecipeTagline(recipe));
   const tooltip = $derived((recipe.summary === tagline ? [tagline] : [tagline, recipe.summary]).join('\n'));
-  const items: readonly MenuItem[] = [
+  const menuItems: readonly MenuItem[] = [
     {
       id: 'show',
       title: words.recipe.show,
@@ -67,8 +67,8 @@
   </div>
   <div class="buttons">
     <Button
-      disabled={!enabled}
-      {busy}
+      disabled={!canDeploy}
+      busy={isDeploying}
       aria-label={words.home.deployName(recipe.title)}
       title={words.home.deploys(recipe.defaultNodes)}
       onclick={onDeploy}
@@ -77,7 +77,7 @@
     </Button>
     <Button
       icon={SlidersHorizontal}
-      disabled={!enabled}
+      disabled={!canDeploy}
       name={words.home.options}
       aria-label="{words.home.options} {recipe.title}"
       onclick={onOptions}
@@ -87,7 +87,7 @@
   {#if recipe.version !== undefined && isUserRecipe(recipe)}
     <div class="more own sub t11">
       <span class="grow"><code>{recipe.kind}</code><TestLine version={recipe.version} /></span>
-      <Menu {items} name={words.common.more(recipe.title)}>
+      <Menu items={menuItems} name={words.common.more(recipe.title)}>
         {#snippet trigger()}<Icon icon={Ellipsis} />{/snippet}
       </Menu>
     </div>

@@ -15,7 +15,7 @@
   const hasIcons = (entries: readonly MenuEntry[]): boolean => entries.some((item) => 'icon' in item);
 </script>
 
-{#snippet lines(entries: readonly MenuEntry[])}
+{#snippet entryList(entries: readonly MenuEntry[])}
   {#each entries as item (item.id)}
     {#if item.separator}<DropdownMenu.Separator class="menu-line" />{/if}
     {#if 'items' in item}
@@ -27,7 +27,7 @@
         </DropdownMenu.SubTrigger>
         <DropdownMenu.Portal>
           <DropdownMenu.SubContent class="menu" sideOffset={4} collisionPadding={8} aria-label={item.title}>
-            {@render lines(item.items)}
+            {@render entryList(item.items)}
           </DropdownMenu.SubContent>
         </DropdownMenu.Portal>
       </DropdownMenu.Sub>
@@ -63,7 +63,7 @@
   {/each}
 {/snippet}
 
-{@render lines(items)}
+{@render entryList(items)}
 
 <style>
   .switch {

@@ -5,7 +5,7 @@ import { formatList, plural } from './sentences.ts';
 /** Formats a size in decimal units, e.g. `286 B`, `4.1 kB`, `100 MB`. */
 export function formatByteSize(bytes: number): string {
   if (bytes < 1000) return `${bytes} B`;
-  // The thresholds are the sizes that would be rounded to `1000 kB` and to `10.0 kB`.
+  // From 9950 B, one decimal would round to `10.0 kB`, and from 999,500 B the result would round to `1000 kB`.
   return bytes < 999_500 ? `${(bytes / 1000).toFixed(bytes < 9950 ? 1 : 0)} kB` : formatDiskSize(bytes);
 }
 
@@ -19,7 +19,7 @@ export function describeCaptureScope({ nodes, link, network }: CaptureRequest): 
   return network === undefined ? where : `${where}, network ${network}`;
 }
 
-/** Returns a sentence about the packets that a capture has dropped. Null if there are none. */
+/** Returns a sentence about the packets that a capture has dropped, or may have dropped. Null if it dropped none. */
 export function describeDroppedPackets({ dropped }: CaptureEnd): string | null {
   if (dropped === 0) return null;
   if (dropped === null) return 'It is not known whether packets are missing.';
@@ -28,12 +28,16 @@ export function describeDroppedPackets({ dropped }: CaptureEnd): string | null {
 
 /** Describes where a capture listens, and its filter, e.g. `on node-1: not arp`. */
 export const describeCaptureRequest = (request: CaptureRequest): string =>
-  [describeCaptureScope(request), request.filter ?? []].flat().join(': ');
+  request.filter === undefined ? describeCaptureScope(request) : `${describeCaptureScope(request)}: ${request.filter}`;
 
-/** Says why a capture has ended by itself, and what is missing, in whole sentences. Can be empty. */
+/**
+ * Says in whole sentences why a capture has ended, unless the user stopped it, and whether packets are missing. The
+ * capture's own notes follow. Can be empty.
+ */
 export function formatCaptureNotes({ notes, end }: CaptureView): string {
   const cause = end === null || end.reason === 'stopped' ? [] : [end.text];
-  return [...cause, (end && describeDroppedPackets(end)) ?? '', ...notes].join(' ').trim();
+  const droppedNote = end === null ? null : describeDroppedPackets(end);
+  return [...cause, droppedNote ?? '', ...notes].join(' ').trim();
 }
 
 /** Returns the arguments of the `quorate capture` command for a request. */
@@ -52,6 +56,9 @@ export function buildCaptureArgv(lab: string, request: CaptureRequest): readonly
   ];
 }
 
-/** Parses the nodes of a capture from a command line argument: `all`, or names with commas. */
+/**
+ * Parses the nodes of a capture from a command line argument: `all`, or comma-separated names. An empty list stands for
+ * all nodes.
+ */
 export const parseCaptureNodes = (argument: string): string[] =>
   argument === 'all' ? [] : [...new Set(argument.split(','))];

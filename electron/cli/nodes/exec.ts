@@ -12,20 +12,21 @@ import { getStateFolder } from '../../lib/user-folders.ts';
 import { redactCommand } from '../../features/terminals/command-event.ts';
 
 /** The exit code that shells use for a command that was interrupted by Ctrl-C. */
-const interruptedCode = 128 + constants.signals.SIGINT;
+const interruptedExitCode = 128 + constants.signals.SIGINT;
 
 /**
  * Runs `quorate exec`: runs a command in a node, connected to the standard streams of this process. Ctrl-C kills the
- * command in the node. Returns its exit code.
+ * command in the node.
  * @param options with `input: false`, this process's stdin is left unread, e.g. inside a `while read` loop of a script
- * @throws LabError 'input/unknown' | 'node/not-running' if the node stopped while the command ran
+ * @returns the command's exit code
+ * @throws LabError 'input/*' | 'engine/*', or 'node/not-running' if the node is not running or stops meanwhile
  */
 export async function runExecCommand(
   cli: EngineCliContext,
   lab: string,
   nodeName: string,
   command: readonly string[],
-  { input = true } = {},
+  { input: forwardsStdin = true } = {},
 ): Promise<number> {
   if (nodeName === '--')
     throw new LabError('input/invalid', 'The node is missing.', {
@@ -43,16 +44,16 @@ export async function runExecCommand(
     node: node.node,
     text: redactCommand(formatShellLine(argv)),
   });
-  const attached = await cli.engine.attach(node.id, argv, { tty: false });
-  const stop = () => void attached.kill();
-  cli.signal.addEventListener('abort', stop);
-  if (input) pipeToStdin(cli.stdin, attached);
-  else attached.endInput();
-  pipeCommandOutput(attached, cli.stdout, cli.stderr);
-  const code = await new Promise<number | null>((resolve) => attached.onEnd(resolve));
-  cli.signal.removeEventListener('abort', stop);
-  if (input) cli.stdin.destroy();
-  if (cli.signal.aborted) return interruptedCode;
-  if (code === null) throw await explainLostCommand(cli.engine, node, 'while the command ran');
-  return code;
+  const remoteProcess = await cli.engine.attach(node.id, argv, { tty: false });
+  const killRemoteProcess = () => void remoteProcess.kill();
+  cli.signal.addEventListener('abort', killRemoteProcess);
+  if (forwardsStdin) pipeToStdin(cli.stdin, remoteProcess);
+  else remoteProcess.endInput();
+  pipeCommandOutput(remoteProcess, cli.stdout, cli.stderr);
+  const exitCode = await new Promise<number | null>((resolve) => remoteProcess.onEnd(resolve));
+  cli.signal.removeEventListener('abort', killRemoteProcess);
+  if (forwardsStdin) cli.stdin.destroy();
+  if (cli.signal.aborted) return interruptedExitCode;
+  if (exitCode === null) throw await explainLostCommand(cli.engine, node, 'while the command ran');
+  return exitCode;
 }

@@ -8,34 +8,33 @@ import { requireRunningNode } from '../../engines/nodes/running-node.ts';
 import { resetConnection } from './piped-connection.ts';
 import { buildPipeCommand, PortPipe } from './port-pipe.ts';
 
-/** The interval between attempts to restart `pipe.pl`, the program that relays forwarded connections inside a node. */
+/**
+ * The interval between attempts to restart a *pipe*: the program `pipe.pl`, which relays forwarded connections inside a
+ * node.
+ */
 const retryIntervalMs = 1000;
 /** How long to wait for the first message of `pipe.pl`, before the node's timeout factor is applied. */
 const startTimeoutMs = 15_000;
 
-/**
- * The state of the pipe (the tunnel) to a node. `starting` applies only to the first attempt. `reason` is a full
- * sentence. `listening` has the ports on which something listens in the node.
- */
+/** The state of the pipe to a node. `starting` applies only to the first attempt. `reason` is a full sentence. */
 type PipeState =
   | { readonly kind: 'starting' }
   | { readonly kind: 'down'; readonly reason: string }
   | { readonly kind: 'up'; readonly pipe: PortPipe; readonly listening: ReadonlySet<number> };
 
 interface Events {
-  /** The result of {@link NodePipes.findObstacle} may have changed. */
+  /** The result of {@link NodePipes.explainUnreachable} may have changed. */
   change: [];
-  /** A client was reset. The message says why. */
+  /** A client's connection was reset. The message says why. */
   refused: [message: string];
 }
 
 /**
- * Maintains the tunnels of `quorate forward`: one {@link PortPipe} (a run of `pipe.pl`) in each requested node, which
- * is restarted when the node comes back.
+ * Maintains the pipes of `quorate forward`, one in each requested node. A pipe is restarted when its node comes back.
  */
 export class NodePipes extends EventEmitter<Events> {
   readonly #states = new Map<string, PipeState>();
-  /** The nodes in which `pipe.pl` is running or starting, with the pipe once there is one. */
+  /** The pipes that are running or starting, by node. The value is null until the `PortPipe` exists. */
   readonly #activePipes = new Map<string, PortPipe | null>();
   readonly #retryTimer = setInterval(() => this.#restartMissingPipes(), retryIntervalMs).unref();
   #runningNodes: ReadonlySet<string> = new Set();
@@ -114,10 +113,10 @@ export class NodePipes extends EventEmitter<Events> {
    */
   async #attach(node: string): Promise<void> {
     const runningNode = await requireRunningNode(this.engine, this.lab, node);
-    const attached = await this.engine.attach(runningNode.id, buildPipeCommand(runningNode, this.ports), {
+    const pipeProcess = await this.engine.attach(runningNode.id, buildPipeCommand(runningNode, this.ports), {
       tty: false,
     });
-    if (this.#isClosed) return attached.endInput();
+    if (this.#isClosed) return pipeProcess.endInput();
     const timeoutMs = startTimeoutMs * (runningNode.timeoutFactor ?? 1);
     await new Promise<void>((resolve) => {
       const setStateAndResolve = (state: PipeState) => {
@@ -127,8 +126,8 @@ export class NodePipes extends EventEmitter<Events> {
       };
       const timeoutMessage = `${node} did not respond within ${timeoutMs / 1000} s.`;
       const timer = setTimeout(() => setStateAndResolve({ kind: 'down', reason: timeoutMessage }), timeoutMs).unref();
-      const pipe: PortPipe = new PortPipe(attached, {
-        onListening: (listening) => setStateAndResolve({ kind: 'up', pipe, listening }),
+      const pipe: PortPipe = new PortPipe(pipeProcess, {
+        onListening: (listeningPorts) => setStateAndResolve({ kind: 'up', pipe, listening: listeningPorts }),
         onRefused: (port, why) => this.emit('refused', `A connection to port ${port} of ${node} was reset: ${why}.`),
         onEnded: (why) => {
           this.#activePipes.delete(node);
@@ -139,7 +138,7 @@ export class NodePipes extends EventEmitter<Events> {
           });
         },
       });
-      // Register the pipe, unless `ended` has already removed the node's entry.
+      // Register the pipe, unless `onEnded` has already removed the node's entry.
       if (this.#activePipes.has(node)) this.#activePipes.set(node, pipe);
     });
   }

@@ -10,26 +10,32 @@ export interface LastSeen {
   /** Missing if a node has changed since the observation. The same goes for `warnings`. */
   readonly databases?: readonly DatabaseView[];
   readonly warnings?: readonly Warning[];
-  /** See `NodeView.outside`. */
+  /** The nodes that the product reports as not being members. */
   readonly outside: readonly string[];
   readonly saving?: SnapshotPause | undefined;
-  /** A fingerprint of the nodes' states at that time, to detect changes. */
+  /** A fingerprint of the nodes' states at the time of the observation. */
   readonly nodeStates: string;
 }
 
-/** Extracts from a view what the list of labs needs. @param found the listing that the view was made from */
-export function toLastSeen({ state, databases, warnings, saving, nodes }: LabView, found: FoundResources): LastSeen {
-  const outside = nodes.filter((node) => node.outside).map(({ name }) => name);
-  return { state, databases, warnings, outside, saving, nodeStates: fingerprintNodes(found) };
+/**
+ * Extracts from a view what the list of labs needs.
+ * @param resources the engine's listing that the view was made from
+ */
+export function toLastSeen(
+  { state, databases, warnings, saving, nodes }: LabView,
+  resources: FoundResources,
+): LastSeen {
+  const nonMemberNodes = nodes.filter((node) => node.outside).map(({ name }) => name);
+  return { state, databases, warnings, outside: nonMemberNodes, saving, nodeStates: fingerprintNodes(resources) };
 }
 
 /**
- * Returns the part of the last observation that still holds for a lab that is no longer observed. A node that was
- * stopped, paused, disconnected or restarted since makes the old headline wrong.
+ * For a lab that is no longer observed, returns the part of the last observation that still holds. If a node has since
+ * been stopped, paused, disconnected or restarted, the databases and warnings are out of date.
  */
-export function dropStaleObservations(lastSeen: LastSeen, found: FoundResources): LastSeen {
-  const { state, outside, nodeStates } = lastSeen;
-  return nodeStates === fingerprintNodes(found) ? lastSeen : { state, outside, nodeStates };
+export function dropStaleObservations(lastSeen: LastSeen, resources: FoundResources): LastSeen {
+  const { state, outside: nonMemberNodes, nodeStates } = lastSeen;
+  return nodeStates === fingerprintNodes(resources) ? lastSeen : { state, outside: nonMemberNodes, nodeStates };
 }
 
 const fingerprintNodes = ({ nodes }: FoundResources): string =>

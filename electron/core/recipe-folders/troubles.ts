@@ -5,47 +5,43 @@ import { getMainDatabase, type FileDatabase, type RecipeFile } from './format/re
 /**
  * Lists the troubles of a recipe folder: the generic ones derived from its services, data and membership, followed by
  * those that it declares. A declared trouble replaces a generic one of the same name.
- * The fields of a trouble:
- * - `stage`: the steps that cause the fault;
- * - `says`: the expected warning;
- * - `mend`: the steps that repair the fault;
- * - `mayHeal`: the lab may recover without a warning;
- * - `challenge`: offers the trouble as a challenge, with `look` as the hint.
+ * In a trouble, `stage` causes the fault, `says` is the expected warning, and `mend` is the repair.
  */
 export function listRecipeTroubles(file: RecipeFile): readonly Trouble[] {
   const mainDatabase = getMainDatabase(file);
   const services = [...new Set(file.databases.flatMap(({ service }) => service ?? []))];
-  const generic = [
+  const genericTroubles = [
     ...nodeTroubles(mainDatabase.leaderless ? null : mainDatabase.words),
     ...services.flatMap(buildServiceTroubles),
     ...buildDataTroubles(mainDatabase),
     ...buildMembershipTroubles(file, mainDatabase),
   ];
   // A single-node lab gets no generic troubles, because the test client needs a surviving node.
-  const applicable = file.nodes.default === 1 ? [] : generic;
+  const applicableGenericTroubles = file.nodes.default === 1 ? [] : genericTroubles;
   return [
-    ...applicable.filter(({ name }) => file.troubles.every((declared) => declared.name !== name)),
+    ...applicableGenericTroubles.filter(({ name }) => file.troubles.every((declared) => declared.name !== name)),
     ...markAsChallenges(file.troubles),
   ];
 }
 
 /**
- * If the recipe marks none of its troubles as a challenge, marks all suitable troubles. These challenges are rated
- * easy, because a mere restart might solve them.
+ * If the recipe marks none of its troubles as a challenge, marks all suitable ones. They are rated easy, because a mere
+ * restart might solve them.
  */
 function markAsChallenges(declared: readonly Trouble[]): readonly Trouble[] {
   if (declared.some(({ challenge }) => challenge !== undefined)) return declared;
-  // Skip a trouble that causes no warning, and one that loses writes, whose repair would need `force`.
-  return declared.map((trouble) =>
-    trouble.says === null || trouble.loses === true ? trouble : { ...trouble, challenge: { level: 'easy' } },
-  );
+  return declared.map((trouble) => {
+    const causesNoWarning = trouble.says === null;
+    const repairLosesWrites = trouble.loses === true;
+    return causesNoWarning || repairLosesWrites ? trouble : { ...trouble, challenge: { level: 'easy' } };
+  });
 }
 
 /** Builds the troubles of one service on a follower: the service is stopped, is frozen, or crashes at each start. */
 function buildServiceTroubles(name: string): readonly Trouble[] {
   const script = `/etc/service/${name}/script`;
   // Inserts a failing command as the first line of the service's script. The repair deletes that line.
-  const crashes: Trouble = {
+  const crashTrouble: Trouble = {
     name: `${name}-crashes`,
     title: `${name} ends at each start on a node`,
     stage: [{ on: 'follower', run: `sed -i '1i cat /etc/missing.conf' ${script} && systemctl restart ${name}` }],
@@ -58,21 +54,23 @@ function buildServiceTroubles(name: string): readonly Trouble[] {
     leavesNoTrace: true,
   };
   const service = { name, stop: `systemctl stop ${name}`, freeze: `systemctl kill --signal=STOP ${name}` };
-  // These faults may leave the database server unharmed, because the service may only be a launcher of the server.
-  return [...serviceTroubles(service), crashes].map((trouble) => ({ ...trouble, mayHeal: true }));
+  // `mayHeal` lets the lab stay healthy, without a warning. The service may only launch the database server, which
+  // these faults then leave unharmed.
+  return [...serviceTroubles(service), crashTrouble].map((trouble) => ({ ...trouble, mayHeal: true }));
 }
 
 /** Builds the troubles of a follower's data folder: the folder is wiped, or its disk is full. */
 function buildDataTroubles({ data, service }: FileDatabase): readonly Trouble[] {
   if (data === null || service === null) return [];
   // Stops the follower's service, runs a script there, and starts the service again.
-  const whileStopped = (run: string, user: string | null) =>
+  const buildStepsWhileStopped = (run: string, user: string | null) =>
     [
       { on: 'follower', run: `systemctl stop ${service}` },
       { on: 'follower', run, user },
       { on: 'follower', run: `systemctl start ${service}` },
     ] as const;
-  // The small disk is /dev/shm, which is quick to fill. Data of 50 MiB or more is not moved there.
+  // The full disk is simulated with /dev/shm, which is small and quick to fill. With 50 MiB of data or more, the
+  // trouble is skipped.
   const moveToSmallDisk = `[ "$(du -sm ${data.path} | cut -f1)" -lt 50 ] || exit ${cannotStageExitCode}
 mv ${data.path} /dev/shm/data && ln -s /dev/shm/data ${data.path}`;
   const warningAboutFollower = { about: 'follower' } as const;
@@ -80,14 +78,14 @@ mv ${data.path} /dev/shm/data && ln -s /dev/shm/data ${data.path}`;
     {
       name: 'data-wiped',
       title: 'A node has lost its data',
-      stage: whileStopped(`find ${data.path} -mindepth 1 -delete`, data.user),
+      stage: buildStepsWhileStopped(`find ${data.path} -mindepth 1 -delete`, data.user),
       says: warningAboutFollower,
       mayHeal: true,
     },
     {
       name: 'disk-full',
       title: 'The disk of a node is full',
-      stage: [...whileStopped(moveToSmallDisk, data.user), { on: 'follower', run: fillSmallDisk }],
+      stage: [...buildStepsWhileStopped(moveToSmallDisk, data.user), { on: 'follower', run: fillSmallDisk }],
       says: warningAboutFollower,
       mayHeal: true,
       mend: [{ on: 'follower', run: freeSmallDisk }],
@@ -96,7 +94,10 @@ mv ${data.path} /dev/shm/data && ln -s /dev/shm/data ${data.path}`;
 }
 
 /** Builds the troubles that separate a follower from the cluster: it is removed, or its replication port is blocked. */
-function buildMembershipTroubles({ leave, nodes }: RecipeFile, { ports }: FileDatabase): readonly Trouble[] {
+function buildMembershipTroubles(
+  { leave: leaveCommands, nodes }: RecipeFile,
+  { ports }: FileDatabase,
+): readonly Trouble[] {
   const removedByHand: Trouble = {
     name: 'removed-by-hand',
     title: 'A member was removed by hand',
@@ -110,7 +111,7 @@ function buildMembershipTroubles({ leave, nodes }: RecipeFile, { ports }: FileDa
     says: { about: 'follower' },
     leavesNoTrace: true,
   });
-  const canRemoveMember = leave.length > 0 && nodes.default !== nodes.min;
+  const canRemoveMember = leaveCommands.length > 0 && nodes.default !== nodes.min;
   return [
     ...(canRemoveMember ? [removedByHand] : []),
     ...(ports === null ? [] : [buildBlockedPortTrouble(ports.peers)]),

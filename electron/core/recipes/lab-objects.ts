@@ -15,7 +15,7 @@ export interface NodeAddresses<R extends string = string> {
   /** Short name, e.g. `node-2`. */
   readonly node: string;
   readonly number: number;
-  /** By the role of the network, e.g. `172.28.31.12` for `mgmt`. */
+  /** The node's address by the role of the network, e.g. `172.28.31.12` for `mgmt`. */
   readonly address: Readonly<Record<R, string>>;
 }
 
@@ -28,13 +28,14 @@ export function getNodeAddresses<R extends string>(node: string, subnets: LabSub
 
 /**
  * Lists the nodes that a deploy has to set up, whether the lab is new or incomplete. A deploy creates all containers
- * before it starts any. So once a container has run, a missing node was removed on purpose, and is not listed.
+ * before it starts any. So once any container has run, a node without one must have been removed on purpose, and is not
+ * listed.
  */
 export function listNodesToDeploy(request: LabRequest, resources: FoundResources): readonly string[] {
-  const existing = resources.nodes.map((node) => node.node);
+  const existingNodes = resources.nodes.map((node) => node.node);
   const hasAnyNodeRun = resources.nodes.some((node) => node.state !== 'created');
-  const requested = hasAnyNodeRun ? [] : Array.from({ length: request.nodes }, (_, index) => `node-${index + 1}`);
-  return [...new Set([...existing, ...requested])].toSorted(compareNames);
+  const requestedNodes = hasAnyNodeRun ? [] : Array.from({ length: request.nodes }, (_, index) => `node-${index + 1}`);
+  return [...new Set([...existingNodes, ...requestedNodes])].toSorted(compareNames);
 }
 
 /**
@@ -46,15 +47,23 @@ export function requireView({ view }: CurrentLabState): LabView {
   throw new LabError('source/silent', 'The members of the lab are unknown, because no node is running.');
 }
 
-/** The first steps of every deploy: the image and the networks. @param image folder in `resources/images/` */
+/** The first steps of every deploy: the image and the networks. @param imageFolder a folder in `resources/images/` */
 export function imageAndNetworkSteps(
   request: LabRequest,
   subnets: LabSubnets,
-  image: string,
+  imageFolder: string,
   { image: tag, networks }: NodeKind,
 ): readonly Step[] {
   return [
-    { kind: 'image', id: 'image', title: 'Prepare the node image', timeout: 1_800_000, image, tag, vm: request.vm },
+    {
+      kind: 'image',
+      id: 'image',
+      title: 'Prepare the node image',
+      timeout: 1_800_000,
+      image: imageFolder,
+      tag,
+      vm: request.vm,
+    },
     {
       kind: 'networks',
       id: 'networks',
@@ -78,7 +87,7 @@ export interface NodeKind {
   readonly image: string;
   readonly networks: readonly NetworkRole[];
   readonly needs: readonly NodeCapability[];
-  /** See `NodeSpec.ipv6`. */
+  /** Whether the nodes get IPv6. See `NodeSpec.ipv6`. */
   readonly ipv6?: true;
   /** Maximum number of processes and threads. */
   readonly pids: number;
@@ -93,15 +102,12 @@ export interface NodeKind {
   readonly labels?: Readonly<Record<string, string>>;
 }
 
-/**
- * Builds a step that creates the missing containers of these nodes, and starts all of them.
- * @param first short name of a node that is started before the others
- */
+/** Builds a step that creates the missing containers of these nodes, and starts all of them. */
 export function nodesStep(
   request: LabRequest,
   nodes: readonly NodeAddresses[],
   kind: NodeKind,
-  first?: string,
+  nodeToStartFirst?: string,
 ): StepOf<'nodes'> {
   const onlyNode = nodes.length === 1 ? nodes[0] : undefined;
   return {
@@ -111,7 +117,7 @@ export function nodesStep(
     // 12 seconds for each node, but at least two minutes.
     timeout: Math.max(120_000, nodes.length * 12_000),
     nodes: nodes.map((addresses) => nodeSpec(request, addresses, kind)),
-    ...(first === undefined ? {} : { startFirst: first }),
+    ...(nodeToStartFirst === undefined ? {} : { startFirst: nodeToStartFirst }),
   };
 }
 

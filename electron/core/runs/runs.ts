@@ -44,9 +44,9 @@ import { buildDiskFaultSteps, type DiskFaultRequest } from './disks/break-disks.
  * snapshots, disk faults and destroy. Most methods validate the request, start a run and return its id. The base class
  * `LiveRuns` manages the runs once they have started.
  *
- * A run starts through the inherited `begin`, which locks the lab and creates the plan, or through `change`, which adds
- * the checks for an existing lab. A run's `equivalentRemedy` is the same change in the form in which a warning would
- * offer it. `trials.announceRun` tells the clients of Keep writing that a run is coming.
+ * A run starts through the inherited `begin`, which locks the lab and creates the plan, or through `beginChange`, which
+ * adds the checks for an existing lab. A run's `equivalentRemedy` identifies the remedy that would make the same
+ * change. `trials.announceRun` tells the clients of Keep writing that a run is coming.
  */
 export class Runs extends LiveRuns {
   /**
@@ -54,7 +54,7 @@ export class Runs extends LiveRuns {
    * @throws LabError 'input/*' | 'engine/*'
    */
   async check(input: RequestInput): Promise<LabRequest> {
-    const request = this.#readRequest(input, await listTakenLabNames(this.deps.engine, input.name));
+    const request = this.#parseRequest(input, await listTakenLabNames(this.deps.engine, input.name));
     await this.#chooseEngine(request);
     const steps = await planDeploy(this.deps, this.subnets, request);
     await refuseUnapprovedSteps(this.deps.recipes, steps, () => Promise.resolve(emptyLab.found));
@@ -63,13 +63,13 @@ export class Runs extends LiveRuns {
 
   /** Starts the deploy of a new lab. @throws LabError 'input/*' | 'engine/*', before anything is created */
   async deploy(input: RequestInput): Promise<{ readonly runId: string; readonly lab: string }> {
-    const names = await listTakenLabNames(this.deps.engine, input.name);
+    const takenNames = await listTakenLabNames(this.deps.engine, input.name);
     // There must be no await between here and `begin`, which reserves the name.
-    const request = this.#readRequest(input, names);
+    const request = this.#parseRequest(input, takenNames);
     const lab = request.name;
-    const runId = await this.begin(lab, (plans) => plans.deploy(request), {
+    const runId = await this.begin(lab, (planner) => planner.deploy(request), {
       engine: this.#chooseEngine(request),
-      // A deploy does not depend on the lab's lock, because the engine itself refuses a second lab with the same name.
+      // A deploy needs no lock, because the engine itself refuses a second lab with the same name.
       ignoresLock: true,
     });
     return { runId, lab };
@@ -82,23 +82,22 @@ export class Runs extends LiveRuns {
    * 2. Roll back a snapshot.
    * 3. Complete an interrupted change.
    * 4. Complete the deploy, and run its remaining follow-up actions.
-   * @param from the number of the follow-up action to continue with, starting at 1. By default the first one that has
+   * @param firstFollowUpNumber the follow-up action to continue with, counted from 1. By default the first one that has
    *   not run
    * @throws LabError 'input/invalid' with field `from` if an action was interrupted, because the user must decide
    *   whether to repeat it
    */
-  async finish(lab: string, from?: number): Promise<{ readonly runId: string }> {
+  async finish(lab: string, firstFollowUpNumber?: number): Promise<{ readonly runId: string }> {
     // If the lab only existed for a trial that was interrupted, all that remains to do is to destroy it.
     if ((await this.deps.trials?.isAbandoned(lab)) === true) return this.destroy(lab);
-    const runId = await this.begin(lab, async (plans, deps) => {
+    const runId = await this.begin(lab, async (planner, deps) => {
       await refuseDuringProof(deps.engine, lab, 'running');
       await this.deps.trials?.announceRun(deps, lab, 'finish');
       const runIdentity = { kind: 'finish', lab, title: `Finish ${lab}` } as const;
-      // First removes any rows that Keep writing has left behind, and then continues with `planNext`. A retry repeats
-      // the same step (`replan` gives null), and no terminals are closed.
+      // If Keep writing has left rows behind, a plan that only removes them comes first.
       const planFinishAfterRowRemoval = async (): Promise<RunPlan> => {
         const rowRemoval = (await this.deps.trials?.planLeftoverRowRemoval(deps, lab)) ?? null;
-        const planFinish = () => plans.finish(lab, from);
+        const planFinish = () => planner.finish(lab, firstFollowUpNumber);
         if (rowRemoval === null) return planFinish();
         return {
           ...runIdentity,
@@ -109,9 +108,9 @@ export class Runs extends LiveRuns {
         };
       };
       const chooseFinishPlan = async () =>
-        (await this.deps.trials?.planEnd(deps, plans, lab)) ??
+        (await this.deps.trials?.planEnd(deps, planner, lab)) ??
         (await planSnapshotRollback(deps, lab)) ??
-        (await planRestOfChange(deps, plans, lab)) ??
+        (await planRestOfChange(deps, planner, lab)) ??
         planFinishAfterRowRemoval();
       const runPlan = await planWhenIdle(deps, runIdentity, chooseFinishPlan);
       return { ...runPlan, equivalentRemedy: { do: 'finish' } };
@@ -121,7 +120,7 @@ export class Runs extends LiveRuns {
 
   /** Lists the follow-up actions of a lab's deploy, with their states. */
   async followUps(lab: string): Promise<readonly FollowUp[]> {
-    return (await this.#getPlans(lab)).followUps(lab);
+    return (await this.#createPlanner(lab)).followUps(lab);
   }
 
   /**
@@ -130,12 +129,12 @@ export class Runs extends LiveRuns {
    */
   async addMember(lab: string): Promise<{ readonly runId: string; readonly node: string }> {
     this.refuseBusy(lab);
-    const { found, view } = await inspectLab(this.deps, lab);
-    const maxNodes = findLabRecipe(this.deps.recipes, readRequestOrGuess(lab, found), found)?.info.maxNodes;
-    const node = chooseFreeNodeName(found, listMembersWithoutContainer(found, view), maxNodes);
+    const { found: resources, view } = await inspectLab(this.deps, lab);
+    const maxNodes = findLabRecipe(this.deps.recipes, readRequestOrGuess(lab, resources), resources)?.info.maxNodes;
+    const node = chooseFreeNodeName(resources, listMembersWithoutContainer(resources, view), maxNodes);
     const runId = await this.change(
       { kind: 'add-node', lab, title: `Add ${node} to ${lab}`, equivalentRemedy: { do: 'add-member' } },
-      (plans) => plans.addMember(lab, node),
+      (planner) => planner.addMember(lab, node),
     );
     return { runId, node };
   }
@@ -145,16 +144,19 @@ export class Runs extends LiveRuns {
    * @throws LabError 'input/unknown' | 'input/invalid' (a database would lose its quorum), before anything is changed
    */
   async removeMember(lab: string, node: string, force: boolean): Promise<{ readonly runId: string }> {
-    const found = await this.deps.labs.find(lab);
-    const hasContainer = found.nodes.some((one) => one.node === node);
-    if (!hasContainer && !listMembersWithoutContainer(found, (await inspectLab(this.deps, lab)).view).includes(node))
-      throw unknownNode(lab, node, found.nodes);
-    const plan = (plans: RunPlanner) => plans.removeMember(lab, { node, force });
-    const remedy = { do: 'remove-member', node, ...(force ? { force } : {}) } as const;
+    const resources = await this.deps.labs.find(lab);
+    const hasContainer = resources.nodes.some((one) => one.node === node);
+    if (
+      !hasContainer &&
+      !listMembersWithoutContainer(resources, (await inspectLab(this.deps, lab)).view).includes(node)
+    )
+      throw unknownNode(lab, node, resources.nodes);
+    const preparePlan = (planner: RunPlanner) => planner.removeMember(lab, { node, force });
+    const equivalentRemedy = { do: 'remove-member', node, ...(force ? { force } : {}) } as const;
     return {
       runId: await this.change(
-        { kind: 'remove-node', lab, title: `Remove ${node} from ${lab}`, equivalentRemedy: remedy },
-        plan,
+        { kind: 'remove-node', lab, title: `Remove ${node} from ${lab}`, equivalentRemedy: equivalentRemedy },
+        preparePlan,
       ),
     };
   }
@@ -162,8 +164,10 @@ export class Runs extends LiveRuns {
   /** Replaces a node with an empty one of the same name. @throws LabError as {@link removeMember} */
   async replaceMember(lab: string, node: string, force: boolean): Promise<{ readonly runId: string }> {
     const equivalentRemedy = { do: 'replace-member', node, ...(force ? { force } : {}) } as const;
-    const run = { kind: 'remove-node', lab, title: formatReplaceTitle(lab, node), equivalentRemedy } as const;
-    return { runId: await this.change(run, (plans, deps) => planReplace(deps, plans, lab, { node, force })) };
+    const runIdentity = { kind: 'remove-node', lab, title: formatReplaceTitle(lab, node), equivalentRemedy } as const;
+    return {
+      runId: await this.change(runIdentity, (planner, deps) => planReplace(deps, planner, lab, { node, force })),
+    };
   }
 
   /**
@@ -171,23 +175,23 @@ export class Runs extends LiveRuns {
    * @throws LabError 'input/*'
    */
   async caution(lab: string, input: ActionInput): Promise<string | null> {
-    return (await this.#getPlans(lab)).caution(lab, input);
+    return (await this.#createPlanner(lab)).caution(lab, input);
   }
 
   /** Runs an action of the recipe. @throws LabError 'input/*' before anything runs */
   async action(lab: string, input: ActionInput): Promise<{ readonly runId: string }> {
-    const { title } = await (await this.#getPlans(lab)).readAction(lab, input);
-    const remedy = actionRemedy(input.action, input.node ?? undefined);
+    const { title } = await (await this.#createPlanner(lab)).readAction(lab, input);
+    const equivalentRemedy = actionRemedy(input.action, input.node ?? undefined);
     return {
-      runId: await this.change({ kind: 'action', lab, title, equivalentRemedy: remedy }, (plans) =>
-        plans.action(lab, input),
+      runId: await this.change({ kind: 'action', lab, title, equivalentRemedy: equivalentRemedy }, (planner) =>
+        planner.action(lab, input),
       ),
     };
   }
 
   /** Lists the ids of the actions that can be started now on a node, or on the whole lab if `node` is null. */
   async possibleActions(lab: string, node: string | null): Promise<readonly string[]> {
-    return (await this.#getPlans(lab)).possibleActions(lab, node);
+    return (await this.#createPlanner(lab)).possibleActions(lab, node);
   }
 
   /** Removes everything that carries the lab's label. */
@@ -197,12 +201,12 @@ export class Runs extends LiveRuns {
       await this.deps.openChanges?.forget(lab);
       await this.deps.onDestroyed?.(lab);
     };
-    const plan: PreparePlan = async (plans, deps) => {
+    const preparePlan: PreparePlan = async (planner, deps) => {
       await this.deps.trials?.announceRun(deps, lab, 'destroy');
-      return { ...(await plans.destroy(lab, keepSnapshots)), onDone: cleanUpAfterDestroy };
+      return { ...(await planner.destroy(lab, keepSnapshots)), onDone: cleanUpAfterDestroy };
     };
     // A destroy starts even while another process holds the lab's lock.
-    return { runId: await this.begin(lab, plan, { ignoresLock: true }) };
+    return { runId: await this.begin(lab, preparePlan, { ignoresLock: true }) };
   }
 
   /** Lists the snapshots of one lab or of all labs, newest first, including those of destroyed labs. */
@@ -223,7 +227,7 @@ export class Runs extends LiveRuns {
     const name = await chooseSnapshotName(engine, lab, requestedName);
     const runId = await this.change(
       { kind: 'take-snapshot', lab, title: takeSnapshotTitle(lab, name), snapshot: name },
-      (_plans, deps) => planTakeSnapshot(deps, lab, name, force),
+      (_planner, deps) => planTakeSnapshot(deps, lab, name, force),
     );
     return { runId, name };
   }
@@ -233,12 +237,12 @@ export class Runs extends LiveRuns {
    * @throws LabError 'input/*' | 'engine/*' before anything is changed
    */
   async restoreSnapshot(lab: string, name: string): Promise<{ readonly runId: string }> {
-    const plan: PreparePlan = async (_plans, deps) => {
+    const preparePlan: PreparePlan = async (_planner, deps) => {
       const runPlan = await planRestore(deps, lab, name);
       await this.deps.trials?.announceRun(deps, lab, 'restore-snapshot');
       return runPlan;
     };
-    return { runId: await this.begin(lab, plan) };
+    return { runId: await this.begin(lab, preparePlan) };
   }
 
   /** Deletes a snapshot. @throws LabError 'input/unknown', 'lab/busy' */
@@ -253,12 +257,16 @@ export class Runs extends LiveRuns {
    * @throws LabError 'input/*' before anything is changed
    */
   async breakDisks(lab: string, input: DiskFaultRequest): Promise<{ readonly runId: string }> {
-    const run = { kind: 'action', lab, title: formatDiskFaultTitle(input.fault, formatList(input.nodes)) } as const;
-    const plan: PreparePlan = async (_plans, deps) => {
+    const runIdentity = {
+      kind: 'action',
+      lab,
+      title: formatDiskFaultTitle(input.fault, formatList(input.nodes)),
+    } as const;
+    const preparePlan: PreparePlan = async (_planner, deps) => {
       const planSteps = () => buildDiskFaultSteps(deps, lab, input);
-      return { ...run, steps: await planSteps(), replan: planSteps, closeTerminals: () => 0 };
+      return { ...runIdentity, steps: await planSteps(), replan: planSteps, closeTerminals: () => 0 };
     };
-    return { runId: await this.change(run, plan) };
+    return { runId: await this.change(runIdentity, preparePlan) };
   }
 
   /**
@@ -294,19 +302,19 @@ export class Runs extends LiveRuns {
   /**
    * Starts a run that changes an existing lab, and whose plan depends on the state of the nodes. It is refused during a
    * trial. Before the first step, it stores what `quorate finish` must do if the run is interrupted.
-   * @param run describes the run until its plan exists
+   * @param runIdentity describes the run until its plan exists
    * @returns the id of the run
    */
   change(
-    run: Pick<RunPlan, 'kind' | 'lab' | 'title' | 'snapshot' | 'equivalentRemedy'>,
-    plan: PreparePlan,
+    runIdentity: Pick<RunPlan, 'kind' | 'lab' | 'title' | 'snapshot' | 'equivalentRemedy'>,
+    preparePlan: PreparePlan,
   ): Promise<string> {
-    const { lab, equivalentRemedy } = run;
-    return this.begin(lab, async (plans, deps) => {
+    const { lab, equivalentRemedy } = runIdentity;
+    return this.begin(lab, async (planner, deps) => {
       await refuseDuringProof(deps.engine, lab);
       await this.deps.trials?.refuseWhileRunning(deps, lab);
-      await this.deps.trials?.announceRun(deps, lab, run.kind);
-      const runPlan = await planWhenIdle(deps, run, () => plan(plans, deps));
+      await this.deps.trials?.announceRun(deps, lab, runIdentity.kind);
+      const runPlan = await planWhenIdle(deps, runIdentity, () => preparePlan(planner, deps));
       await clearRestoreMarker(deps.engine, lab);
       await this.deps.trials?.beforeChange(deps, lab);
       await recordOpenChange(deps, lab, runPlan);
@@ -315,11 +323,11 @@ export class Runs extends LiveRuns {
   }
 
   /**
-   * Validates a deploy request. The names of labs that are being deployed, and are not in the engine yet, count as
-   * taken too.
+   * Validates a deploy request. Besides `takenNames`, the names of busy labs count as taken, since a lab that is being
+   * deployed may not be in the engine yet.
    */
-  #readRequest(input: RequestInput, names: readonly string[]): LabRequest {
-    return readRequest(input, { recipes: this.deps.recipes, takenNames: [...names, ...this.listBusyLabs()] });
+  #parseRequest(input: RequestInput, takenNames: readonly string[]): LabRequest {
+    return readRequest(input, { recipes: this.deps.recipes, takenNames: [...takenNames, ...this.listBusyLabs()] });
   }
 
   #chooseEngine(request: LabRequest): Promise<Engine> {
@@ -331,7 +339,7 @@ export class Runs extends LiveRuns {
     });
   }
 
-  async #getPlans(lab: string): Promise<RunPlanner> {
+  async #createPlanner(lab: string): Promise<RunPlanner> {
     return new RunPlanner(await this.getLabDeps(lab), this.subnets);
   }
 }

@@ -111,10 +111,10 @@ function formatCreateNode(
     ...toLabelArgs(node.labels),
     node.snapshot === undefined ? node.image : getSavedImageTag({ lab: node.lab, name: node.snapshot }, node.node),
   ]);
-  const createVolumeLines =
-    node.takesOver === true
-      ? []
-      : volumes.map(({ name }) => formatCommand(cli, ['volume', 'create', ...ownerLabels, name]));
+  const reusesPreviousVolumes = node.takesOver === true;
+  const createVolumeLines = reusesPreviousVolumes
+    ? []
+    : volumes.map(({ name }) => formatCommand(cli, ['volume', 'create', ...ownerLabels, name]));
   const { snapshot } = node;
   const restoreVolumeLines =
     snapshot === undefined

@@ -36,12 +36,12 @@ export const initProgramPath = join(packageRoot, 'resources', 'node-programs', '
 
 /**
  * Packs the files that an Incus node needs in addition to the container image: the init program, and a file that tells
- * it what to run. That file holds the user, the working folder and the command's arguments, each terminated by a NUL
- * byte. In Debian, `/sbin` is a link to `/usr/sbin`.
+ * it what to run. That file holds the user, the working folder and the argv, each terminated by a NUL byte.
+ * The init program goes into `/usr/sbin`, because Debian's `/sbin` is a link to that folder.
  */
 export async function packInitFiles(config: ImageConfig): Promise<Buffer> {
-  const program = [...(config.Entrypoint ?? []), ...(config.Cmd ?? [])];
-  const fields = [config.User ?? '', config.WorkingDir || '/', ...program];
+  const argv = [...(config.Entrypoint ?? []), ...(config.Cmd ?? [])];
+  const fields = [config.User ?? '', config.WorkingDir || '/', ...argv];
   return packTar([
     {
       path: 'usr/sbin/init',
@@ -64,8 +64,8 @@ export interface ImageProperties {
 }
 
 /** Opens an image in the local container engine for export. @throws LabError 'image/unavailable' */
-export async function getContainerImageFiles(containers: EngineImages, tag: string): Promise<ImageFiles> {
-  const files = await containers.files?.(tag);
+export async function getContainerImageFiles(containerImages: EngineImages, tag: string): Promise<ImageFiles> {
+  const files = await containerImages.files?.(tag);
   if (files === undefined) throw new LabError('image/unavailable', `There is no container engine with ${tag}.`);
   return files;
 }
@@ -83,15 +83,21 @@ export interface ImageUpload {
  * system.
  */
 export function packImage(tag: string, files: ImageFiles, signal: AbortSignal): Promise<ImageUpload> {
-  const write = async (target: NodeJS.WritableStream) => {
-    // Without its trailer, the first archive continues into the second.
+  const writeRootfs = async (target: NodeJS.WritableStream) => {
+    // Leave out the trailer of the init files' archive, so that it and the image's archive form a single one.
     target.write((await packInitFiles(files.config)).subarray(0, -tarTrailerBytes));
     await files.writeTo(target, signal);
   };
-  return packUpload({ tag, architecture: files.architecture, config: files.config, field: 'rootfs', write });
+  return packUpload({
+    tag,
+    architecture: files.architecture,
+    config: files.config,
+    field: 'rootfs',
+    write: writeRootfs,
+  });
 }
 
-interface UploadedImage {
+interface ImageToUpload {
   readonly tag: string;
   /** See `ImageFiles.architecture`. */
   readonly architecture: string;
@@ -105,11 +111,11 @@ interface UploadedImage {
 }
 
 /**
- * Builds an image upload (doc/reference/image_format.md, "Split tarballs"). It is a multipart body with two parts: a
- * tar of metadata, and the root file system or disk. The second part is streamed from `image.write` while the request
- * is sent.
+ * Builds an image upload ("Split tarballs" in Incus's doc/reference/image_format.md). It is a multipart body with two
+ * parts: a tar of metadata, and the root file system or disk. The second part is streamed from `image.writeRootfs`
+ * while the request is sent.
  */
-export async function packUpload(image: UploadedImage): Promise<ImageUpload> {
+export async function packUpload(image: ImageToUpload): Promise<ImageUpload> {
   const { tag, architecture, config, field, write, properties, template } = image;
   // Incus expects YAML, of which JSON is a subset.
   const metadata = JSON.stringify({
@@ -136,14 +142,14 @@ export async function packUpload(image: UploadedImage): Promise<ImageUpload> {
   ];
   const content = new PassThrough();
   for (const piece of leadingPieces) content.write(piece);
-  const imageData = new PassThrough();
-  imageData.on('end', () => content.end(`\r\n--${boundary}--\r\n`)).pipe(content, { end: false });
-  // The HTTP client may read the stream's `errored` property only later. Until then, an error must not be thrown as
-  // unhandled.
+  const rootfsStream = new PassThrough();
+  rootfsStream.on('end', () => content.end(`\r\n--${boundary}--\r\n`)).pipe(content, { end: false });
+  // Without a listener, an error before the HTTP client starts reading would be unhandled. The client still finds it in
+  // `content.errored`.
   content.on('error', () => undefined);
-  const writeFinished = write(imageData).catch((error: unknown) => void content.destroy(error as Error));
+  const writeFinished = write(rootfsStream).catch((error: unknown) => void content.destroy(error as Error));
   const close = () => {
-    imageData.destroy();
+    rootfsStream.destroy();
     return writeFinished;
   };
   return { content, headers: { 'content-type': `multipart/form-data; boundary=${boundary}` }, close };

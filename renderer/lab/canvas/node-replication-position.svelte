@@ -3,26 +3,23 @@
   import NodeField from './node-field.svelte';
 
   /**
-   * The field on a node's card with its replica's replication position: the timeline (or a similar counter of
-   * promotions), and the log position or lag.
+   * The field on a node's card that shows its replica's replication position. It has a counter of promotions, such as
+   * the timeline, and a detail: the lag or the log position.
    */
   interface Props {
-    history: CardReplicationPosition;
-    /** Whether there is room for the whole text. */
-    whole: boolean;
+    position: CardReplicationPosition;
+    hasRoomForDetail: boolean;
   }
-  let { history, whole }: Props = $props();
-  const { counterName, term, logPosition, comparison, tone, label } = $derived(history);
-  /**
-   * The lag or the log position, if there is room for it. Without it, the counter's name and value take one line each.
-   */
-  const detail = $derived(whole ? (comparison ?? logPosition) : null);
+  let { position, hasRoomForDetail }: Props = $props();
+  const { counterName, term: counterValue, logPosition, comparison, tone, label } = $derived(position);
+  /** Null if there is no room for it. The counter's name and value then take one line each. */
+  const detail = $derived(hasRoomForDetail ? (comparison ?? logPosition) : null);
 </script>
 
 <NodeField
   of="history"
-  tone={whole ? tone : 'plain'}
-  name={detail === null ? counterName : `${counterName} ${term}`}
-  word={detail ?? term}
+  tone={hasRoomForDetail ? tone : 'plain'}
+  name={detail === null ? counterName : `${counterName} ${counterValue}`}
+  word={detail ?? counterValue}
   title={label}
 />

@@ -14,9 +14,12 @@
   const id = $props.id();
   /** The number of sides to offer: those in use (at least two) and one empty side, but no more than there are nodes. */
   const sideCount = $derived.by(() => {
-    const usedSideCount = Math.max(1, ...nodes.map(({ name }) => sides[name] ?? 0)) + 1;
+    const highestSide = Math.max(0, ...nodes.map(({ name }) => sides[name] ?? 0));
+    const usedSideCount = Math.max(2, highestSide + 1);
     return Math.min(nodes.length, usedSideCount + 1);
   });
+  /** The extra choice of an auxiliary node: it reaches all sides. */
+  const allSides = undefined;
 </script>
 
 <div class="nodes t12">
@@ -24,11 +27,10 @@
   {#each nodes as { name, auxiliary } (name)}
     <span class="cut" title={name}>{name}</span>
     <div role="radiogroup" aria-label={words.sideOf(name)}>
-      <!-- An auxiliary node has the extra choice `undefined`, which means that it reaches all sides. -->
-      {#each [...Array(sideCount).keys(), ...(auxiliary === undefined ? [] : [undefined])] as side (side ?? -1)}
+      {#each [...Array(sideCount).keys(), ...(auxiliary === undefined ? [] : [allSides])] as side (side ?? -1)}
         <label>
           <input type="radio" name="{id} {name}" checked={sides[name] === side} onchange={() => (sides[name] = side)} />
-          {side === undefined ? words.allSides : side + 1}
+          {side === allSides ? words.allSides : side + 1}
         </label>
       {/each}
     </div>

@@ -12,11 +12,11 @@
     /** Closes the panel. If omitted, there is no close button. */
     onClose?: (() => void) | undefined;
     /** Accessible name of the close button. */
-    close?: string;
+    closeLabel?: string;
     /** Content below the title, e.g. buttons. */
     children?: Snippet;
   }
-  let { title, note = '', onClose, close = words.common.close, children }: Props = $props();
+  let { title, note = '', onClose, closeLabel = words.common.close, children }: Props = $props();
 </script>
 
 <header>
@@ -25,7 +25,7 @@
       <h2>{title}</h2>
       {#if note !== ''}<span class="dim t12">{note}</span>{/if}
     </div>
-    {#if onClose !== undefined}<Button kind="quiet" small icon={X} name={close} onclick={onClose} />{/if}
+    {#if onClose !== undefined}<Button kind="quiet" small icon={X} name={closeLabel} onclick={onClose} />{/if}
   </div>
   {@render children?.()}
 </header>

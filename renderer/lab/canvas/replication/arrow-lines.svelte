@@ -6,19 +6,20 @@
   import type { ReplicationLink } from './links.ts';
 
   // The replication arrows in the Cluster view, from each source to its replicas.
+  const arrowHeadSize = 9;
   const lab = getLab();
   const canvas = getCanvas();
   /**
-   * The drawing order. The arrows from one source share their first segment, so the healthiest is drawn last, on top:
-   * that segment works if any of them does.
+   * Arrows with a higher number are drawn later, on top. The arrows from one source share their first segment, which
+   * should look healthy if any of them is.
    */
-  function rank({ key, state, synchronous }: ReplicationLink): number {
+  function getDrawingOrder({ key, state, synchronous }: ReplicationLink): number {
     const isSelected = key === lab.link;
     if (isSelected) return 3;
     if (synchronous) return 2;
     return state === 'up' ? 1 : 0;
   }
-  const arrows = $derived(canvas.arrows.toSorted((a, b) => rank(a.link) - rank(b.link)));
+  const arrows = $derived(canvas.arrows.toSorted((a, b) => getDrawingOrder(a.link) - getDrawingOrder(b.link)));
   const isFaded = ({ from, to }: ReplicationLink): boolean =>
     canvas.hovered !== null && from !== canvas.hovered && to !== canvas.hovered;
 </script>
@@ -26,7 +27,7 @@
 <Lines>
   {#each arrows as arrow (arrow.link.key)}
     {@const { link } = arrow}
-    {@const { line, head } = buildArrowPaths(arrow, 9 * canvas.contentScale)}
+    {@const { line, head } = buildArrowPaths(arrow, arrowHeadSize * canvas.contentScale)}
     <!-- Mouse only: keyboard users select the link by its label, which is a button. -->
     <!-- svelte-ignore a11y_click_events_have_key_events, a11y_no_static_element_interactions -->
     <g

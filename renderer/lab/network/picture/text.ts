@@ -16,7 +16,7 @@ export const replaceUnprintable = (text: string): string =>
  * The widths of characters in DejaVu Sans, in em and rounded up. The first matching pattern applies, and the last one
  * covers the rest of printable ASCII.
  */
-const widths: readonly (readonly [RegExp, number])[] = [
+const emWidthsByPattern: readonly (readonly [RegExp, number])[] = [
   [/[ijlI.,:;'| ·/]/, 0.33],
   [/[ftr!()[\]\\-]/, 0.41],
   [/[mwMW@%…]/, 1],
@@ -25,13 +25,19 @@ const widths: readonly (readonly [RegExp, number])[] = [
 ];
 const asciiWidths = Array.from({ length: 128 }, (_, code) => lookUpEmWidth(String.fromCharCode(code)));
 
-// Characters below U+0530 (Latin, Greek and Cyrillic) are narrow. Those of all other scripts are assumed to be wide.
+/** Whether a character is Latin, Greek or Cyrillic. Those of all other scripts are assumed to be wide. */
+function isNarrowScript(character: string): boolean {
+  return character < '\u0530';
+}
+
 function lookUpEmWidth(character: string): number {
-  return widths.find(([pattern]) => pattern.test(character))?.[1] ?? (character < '\u0530' ? 0.9 : 1.25);
+  return (
+    emWidthsByPattern.find(([pattern]) => pattern.test(character))?.[1] ?? (isNarrowScript(character) ? 0.9 : 1.25)
+  );
 }
 
 function getEmWidth(character: string, { isMono = false, isBold = false }: DiagramFont): number {
-  if (isMono) return character < '\u0530' || character === '…' ? 0.605 : 1.25;
+  if (isMono) return isNarrowScript(character) || character === '…' ? 0.605 : 1.25;
   return (asciiWidths[character.charCodeAt(0)] ?? lookUpEmWidth(character)) * (isBold ? 1.14 : 1);
 }
 
@@ -40,9 +46,9 @@ function getEmWidth(character: string, { isMono = false, isBold = false }: Diagr
  * has the same layout everywhere, and an exported picture still fits when it is opened with other fonts.
  */
 export function estimateTextWidth(text: string, font: DiagramFont): number {
-  let em = 0;
-  for (const character of replaceUnprintable(text)) em += getEmWidth(character, font);
-  return em * font.size;
+  let totalEm = 0;
+  for (const character of replaceUnprintable(text)) totalEm += getEmWidth(character, font);
+  return totalEm * font.size;
 }
 
 /**
@@ -50,17 +56,19 @@ export function estimateTextWidth(text: string, font: DiagramFont): number {
  * to differ there.
  */
 export function truncateMiddle(text: string, font: DiagramFont, maxWidth: number): string {
-  if (estimateTextWidth(text, font) <= maxWidth + 0.01) return text;
+  const roundingTolerance = 0.01;
+  if (estimateTextWidth(text, font) <= maxWidth + roundingTolerance) return text;
   const characters = [...replaceUnprintable(text)];
   let [start, end] = ['', ''];
   let remainingWidth = maxWidth - estimateTextWidth('…', font);
   if (remainingWidth < 0) return '';
   // Take characters from the start and from the end in turn, until the width is used up.
   for (let turn = 0; ; turn++) {
-    const character = (turn % 2 === 0 ? characters.shift() : characters.pop()) ?? '';
+    const takesFromStart = turn % 2 === 0;
+    const character = (takesFromStart ? characters.shift() : characters.pop()) ?? '';
     remainingWidth -= estimateTextWidth(character, font);
     if (remainingWidth < 0) return `${start}…${end}`;
-    if (turn % 2 === 0) start += character;
+    if (takesFromStart) start += character;
     else end = character + end;
   }
 }

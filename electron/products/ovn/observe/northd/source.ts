@@ -4,26 +4,23 @@ import { DaemonLink, type OvnDaemon, type UnresponsiveReason } from '../daemons/
 
 /** The status that a running ovn-northd reports. */
 export interface NorthdStatus {
-  /** `active` means that it holds the lock in its Southbound. */
+  /** `active` means that this northd holds the lock in its Southbound. */
   readonly role: 'active' | 'standby' | 'paused';
   readonly connected: Readonly<Record<'nb' | 'sb', boolean>>;
   /** The remotes of each database on its command line. Empty if none are given there. */
   readonly remotes: Readonly<Record<'nb' | 'sb', readonly string[]>>;
 }
 
-/**
- * The interval between two polls: while northd is connected to both databases, while it is not (doubled if it is
- * stopped), and while a node is starting.
- */
-const pollIntervalMs = { healthy: 3000, fault: 1000, starting: 250 };
-/** A node counts as starting during this many initial polls. */
-const startingPolls = 40;
+/** The interval between two polls. */
+const pollIntervalMs = { connected: 3000, notConnected: 1000, nodeStarting: 250 };
+/** The node counts as starting during this many initial polls. */
+const startingPollCount = 40;
 
 /** Polls the status of the ovn-northd of one node. */
 export class NorthdSource extends PolledSource {
-  /** Its status, or the reason why it does not respond. Null before the initial poll. */
+  /** northd's status, or the reason why it does not respond. Null before the initial poll. */
   state: NorthdStatus | UnresponsiveReason | null = null;
-  readonly #link: DaemonLink;
+  readonly #daemonConnection: DaemonLink;
   #pollCount = 0;
 
   constructor(
@@ -31,18 +28,18 @@ export class NorthdSource extends PolledSource {
     daemon: OvnDaemon,
   ) {
     super(options.now);
-    this.#link = new DaemonLink(options.sockets, daemon, () => void this.poll());
+    this.#daemonConnection = new DaemonLink(options.sockets, daemon, () => void this.poll());
     void this.poll();
   }
 
   /** Whether northd is known to have run on this node (see `DaemonLink.hasRun`). */
   get hasRun(): boolean {
-    return this.#link.hasRun;
+    return this.#daemonConnection.hasRun;
   }
 
-  /** The version of northd, or null unless it is connected. */
+  /** The version of northd. Null unless Quorate is connected to it. */
   get version(): string | null {
-    return this.#link.version;
+    return this.#daemonConnection.version;
   }
 
   /** Whether northd has a process on this node. */
@@ -57,12 +54,13 @@ export class NorthdSource extends PolledSource {
 
   override close(): void {
     super.close();
-    this.#link.close();
+    this.#daemonConnection.close();
   }
 
   protected async pollOnce(): Promise<void> {
-    const responses = await this.#link.query('status', 'nb-connection-status', 'sb-connection-status');
-    this.state = typeof responses === 'string' ? responses : parseNorthdStatus(responses, this.#link.argv);
+    const responses = await this.#daemonConnection.query('status', 'nb-connection-status', 'sb-connection-status');
+    const isUnresponsive = typeof responses === 'string';
+    this.state = isUnresponsive ? responses : parseNorthdStatus(responses, this.#daemonConnection.argv);
     this.#pollCount += 1;
   }
 
@@ -72,9 +70,10 @@ export class NorthdSource extends PolledSource {
 
   protected getPollIntervalMs(): number {
     const { state } = this;
-    if (typeof state === 'object' && state?.connected.nb === true && state.connected.sb) return pollIntervalMs.healthy;
-    if (this.#pollCount < startingPolls) return pollIntervalMs.starting;
-    return state === 'stopped' ? 2 * pollIntervalMs.fault : pollIntervalMs.fault;
+    const isConnectedToBoth = typeof state === 'object' && state?.connected.nb === true && state.connected.sb;
+    if (isConnectedToBoth) return pollIntervalMs.connected;
+    if (this.#pollCount < startingPollCount) return pollIntervalMs.nodeStarting;
+    return state === 'stopped' ? 2 * pollIntervalMs.notConnected : pollIntervalMs.notConnected;
   }
 }
 
@@ -85,13 +84,13 @@ export class NorthdSource extends PolledSource {
  */
 export function parseNorthdStatus([status = '', nb, sb]: readonly string[], argv: readonly string[]): NorthdStatus {
   const parseRemotes = (option: string) => {
-    // An option is given as `--option VALUE` or `--option=VALUE`, and the last one wins. `cid:` names a cluster, not a
-    // server.
-    const given = argv.flatMap((arg, index) => {
+    // An option is given as `--option VALUE` or `--option=VALUE`, and the last one wins. An entry with `cid:` is a
+    // cluster id, not a remote.
+    const values = argv.flatMap((arg, index) => {
       if (arg === option) return argv[index + 1] ?? [];
       return arg.startsWith(`${option}=`) ? arg.slice(option.length + 1) : [];
     });
-    return (given.at(-1) ?? '').split(/[, ]+/).filter((remote) => remote !== '' && !remote.startsWith('cid:'));
+    return (values.at(-1) ?? '').split(/[, ]+/).filter((remote) => remote !== '' && !remote.startsWith('cid:'));
   };
   const inactiveRole = status.endsWith('paused') ? 'paused' : 'standby';
   return {

@@ -21,18 +21,18 @@ export interface OvsdbConnectionOptions {
   /** The inactivity probe, or null to never send an `echo`. */
   readonly probe: InactivityProbe | null;
   /**
-   * Called with each new session. The socket may not exist yet: everything written until then is sent as soon as it
+   * Called with each new session. The socket may not exist yet. The session's requests are then sent as soon as it
    * does.
    */
   readonly onSession: (session: JsonRpcSession) => void;
   /** Called when data has arrived. */
   readonly onData?: () => void;
-  /** Called when `answers`, `asking` or `absent` has changed. */
+  /** Called when `answers`, `asking` or `isProcessAbsent` has changed. */
   readonly onChange: () => void;
 }
 
-/** The first and the longest delay between two attempts to connect. */
-const backoffMs = { first: 250, most: 4000 };
+/** The delay between two attempts to connect. It doubles after each failure. */
+const backoffMs = { initial: 250, max: 4000 };
 
 /** The time after which a process that listens, but has never sent anything, counts as hung. */
 const firstDataTimeoutMs = 3000;
@@ -46,13 +46,13 @@ const firstDataTimeoutMs = 3000;
 export class OvsdbConnection {
   #session: JsonRpcSession | null = null;
   #answers = false;
-  #absent = false;
-  #failed = false;
-  #isOverdue = false;
-  #lastAnswerAt: Millis | null = null;
+  #isProcessAbsent = false;
+  #hasSessionFailed = false;
+  #isFirstDataOverdue = false;
+  #lastDataAt: Millis | null = null;
   #echoSentAt: Millis | null = null;
-  #reconnectDelayMs = backoffMs.first;
-  #closed = false;
+  #reconnectDelayMs = backoffMs.initial;
+  #isClosed = false;
   #stopTimer: () => void = () => {};
 
   constructor(private readonly options: OvsdbConnectionOptions) {
@@ -66,22 +66,28 @@ export class OvsdbConnection {
 
   /** Whether no process listens on the socket. False while that is unknown. */
   get absent(): boolean {
-    return this.#absent;
+    return this.#isProcessAbsent;
   }
 
   /** Whether nothing has been received yet, and nothing has failed. */
   get asking(): boolean {
-    return !this.#closed && this.#lastAnswerAt === null && !this.#absent && !this.#failed && !this.#isOverdue;
+    return (
+      !this.#isClosed &&
+      this.#lastDataAt === null &&
+      !this.#isProcessAbsent &&
+      !this.#hasSessionFailed &&
+      !this.#isFirstDataOverdue
+    );
   }
 
   /** Whether the process has stopped responding, or its first response is overdue. */
   get silent(): boolean {
-    return !this.#answers && (this.#isOverdue || this.#lastAnswerAt !== null);
+    return !this.#answers && (this.#isFirstDataOverdue || this.#lastDataAt !== null);
   }
 
   /** When data was last received. The value is kept after the connection breaks. */
   get lastAnswerAt(): Millis | null {
-    return this.#lastAnswerAt;
+    return this.#lastDataAt;
   }
 
   /** Notes that the same process has responded on another socket, which postpones the next `echo`. */
@@ -90,8 +96,8 @@ export class OvsdbConnection {
   }
 
   close(): void {
-    if (this.#closed) return;
-    this.#closed = true;
+    if (this.#isClosed) return;
+    this.#isClosed = true;
     this.#answers = false;
     this.#stopTimer();
     this.#session?.close();
@@ -102,9 +108,9 @@ export class OvsdbConnection {
   #open(): void {
     const { sockets, socket, name } = this.options;
     const stream = sockets.open(socket);
-    stream.onListening(() => this.#expectData());
+    stream.onListening(() => this.#startFirstDataTimeout());
     stream.onAbsent(() => {
-      this.#absent = true;
+      this.#isProcessAbsent = true;
       this.options.onChange();
     });
     const monitoredStream = {
@@ -118,15 +124,14 @@ export class OvsdbConnection {
   }
 
   /** Starts the timeout for the first data, once a process listens on the socket. */
-  #expectData(): void {
+  #startFirstDataTimeout(): void {
     const { probe, sockets, onChange } = this.options;
     if (probe === null || !this.asking) return;
     const markOverdue = () => {
-      this.#isOverdue = true;
+      this.#isFirstDataOverdue = true;
       onChange();
     };
-    // `markOverdue` waits for one more timer of 0 ms. Data that has arrived but is still unread is processed first, and
-    // cancels that timer.
+    // The extra timer of 0 ms lets Node first read any data that has already arrived, which cancels that timer.
     this.#setTimer(firstDataTimeoutMs * sockets.timeoutFactor, () => this.#setTimer(0, markOverdue));
   }
 
@@ -135,8 +140,8 @@ export class OvsdbConnection {
     const startsResponding = !this.#answers;
     this.#noteActivity();
     this.#answers = true;
-    this.#absent = false;
-    this.#reconnectDelayMs = backoffMs.first;
+    this.#isProcessAbsent = false;
+    this.#reconnectDelayMs = backoffMs.initial;
     if (startsResponding) this.#scheduleProbe();
     this.options.onData?.();
     listener(text);
@@ -145,32 +150,29 @@ export class OvsdbConnection {
 
   #noteActivity(): void {
     const isEchoResponse = this.#echoSentAt !== null;
-    this.#lastAnswerAt = this.options.now();
+    this.#lastDataAt = this.options.now();
     this.#echoSentAt = null;
     if (isEchoResponse) this.#scheduleProbe();
   }
 
   /**
-   * Sets the timer for the next step of the inactivity probe. If no `echo` is outstanding, the timer sends one after
-   * the idle time. If one is outstanding, the timer reports its timeout. If data has arrived in the meantime, the timer
-   * is simply set again.
+   * Sets the timer for the next step of the inactivity probe: sending an `echo` after the idle time, or detecting that
+   * the outstanding `echo` has timed out. If neither is due when the timer fires, it is set again.
    */
   #scheduleProbe(): void {
     const { probe, now, sockets } = this.options;
-    if (probe === null || this.#closed) return;
+    if (probe === null || this.#isClosed) return;
     const timeoutMs = probe.timeoutMs * sockets.timeoutFactor;
-    const dueAt =
-      this.#echoSentAt === null ? (this.#lastAnswerAt ?? now()) + probe.idleMs : this.#echoSentAt + timeoutMs;
+    const dueAt = this.#echoSentAt === null ? (this.#lastDataAt ?? now()) + probe.idleMs : this.#echoSentAt + timeoutMs;
+    const hasEchoTimedOut = () => this.#echoSentAt !== null && now() - this.#echoSentAt >= timeoutMs;
     this.#setTimer(Math.max(1, dueAt - now()), () => {
-      // If Quorate itself was busy, the response may be waiting in its input, which is read before a timer of 0 ms
-      // fires.
-      if (this.#echoSentAt !== null && now() - this.#echoSentAt >= timeoutMs)
-        this.#setTimer(0, () => this.#onProbeTimeout());
+      // The extra timer of 0 ms lets Node first read a response that arrived while Quorate itself was busy.
+      if (hasEchoTimedOut()) this.#setTimer(0, () => this.#onProbeTimeout());
       else {
-        const isEchoDue = this.#echoSentAt === null && now() - (this.#lastAnswerAt ?? now()) >= probe.idleMs;
+        const isEchoDue = this.#echoSentAt === null && now() - (this.#lastDataAt ?? now()) >= probe.idleMs;
         if (isEchoDue) {
           this.#echoSentAt = now();
-          // The call's own timeout is long and its result is ignored, because any data counts as a response.
+          // Any data counts as a response, so the result of this call does not matter, and its own timeout is long.
           this.#session?.call('echo', [], 600_000).catch(() => undefined);
         }
         this.#scheduleProbe();
@@ -197,12 +199,12 @@ export class OvsdbConnection {
 
   #onSessionEnd(): void {
     this.#session = null;
-    if (this.#closed) return;
-    this.#failed = true;
+    if (this.#isClosed) return;
+    this.#hasSessionFailed = true;
     this.#answers = false;
     this.#echoSentAt = null;
     this.#setTimer(this.#reconnectDelayMs, () => this.#open());
-    this.#reconnectDelayMs = Math.min(this.#reconnectDelayMs * 2, backoffMs.most);
+    this.#reconnectDelayMs = Math.min(this.#reconnectDelayMs * 2, backoffMs.max);
     this.options.onChange();
   }
 }

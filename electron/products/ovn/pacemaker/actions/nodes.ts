@@ -37,7 +37,7 @@ export const pacemakerNodeActions: readonly RecipeAction[] = [
           field: 'node',
           fix: `To end its standby: ${quoteRemedy(actionRequest.request.name, actionRemedy('unstandby', node))}`,
         });
-      const otherOnlineMembers = (view?.members ?? []).filter(
+      const hasOtherOnlineMember = (view?.members ?? []).some(
         ({ name, status }) => name !== node && status === 'online',
       );
       return [
@@ -48,17 +48,17 @@ export const pacemakerNodeActions: readonly RecipeAction[] = [
           'Wait until it has no resources',
           (latestView) => {
             if (getPacemakerNodeStatus(latestView, node) !== 'standby') return describePacemakerNode(latestView, node);
-            const remainingResources = (latestView.entities?.entities ?? []).filter((one) =>
-              one.on.some((place) => place.node === node),
+            const remainingResources = (latestView.entities?.entities ?? []).filter((resource) =>
+              resource.on.some((placement) => placement.node === node),
             );
             if (remainingResources.length > 0)
               return `still on ${node}: ${remainingResources.map(({ name }) => name).join(', ')}`;
-            return otherOnlineMembers.length === 0 ? null : describeMissingPromotion(latestView);
+            return hasOtherOnlineMember ? describeMissingPromotion(latestView) : null;
           },
           (latestView) =>
-            otherOnlineMembers.length === 0
-              ? 'there is no other node to promote'
-              : `${listPromotedNodes(latestView).join()} is promoted`,
+            hasOtherOnlineMember
+              ? `${listPromotedNodes(latestView).join()} is promoted`
+              : 'there is no other node to promote',
         ),
       ];
     },
@@ -137,7 +137,7 @@ export const pacemakerNodeActions: readonly RecipeAction[] = [
     hasNothingToDo: (actionRequest) =>
       getPacemakerNodeStatus(actionRequest.view, requireClusterMember(actionRequest)) === 'online',
     plan: (actionRequest) => {
-      // The command runs on the node itself, because the cluster may not run anywhere else.
+      // The command runs on the node itself, because the cluster may be stopped on all other nodes.
       const node = requireClusterMember(actionRequest);
       return [
         ...staleTakeoverGuardSteps(actionRequest.view, [node], getActionConsent('start-cluster', actionRequest)),
