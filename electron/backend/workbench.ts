@@ -51,10 +51,10 @@ import { startJob, type JobName } from './start-job.ts';
 
 /** Options for {@link createWorkbench}. */
 export interface WorkbenchOptions {
-  /** Discovers the engine. Tests pass their own. */
+  /** Discovers the only engine to use, in place of the user's engine targets. For tests. */
   readonly watch?: EngineWatch;
   /**
-   * The engines that the caller has already discovered, so that discovery is not repeated. The workbench closes them.
+   * Engine targets that the caller has already checked, so that discovery is not repeated. The workbench closes them.
    */
   readonly targets?: EngineTargets | undefined;
   /** The recipes, by kind. By default those in `products/`, and the shipped recipe folders. */
@@ -108,8 +108,8 @@ export interface Workbench {
  */
 export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   // The caller's recipes replace both the built-in recipes and the shipped recipe folders.
-  const recipes = createRecipeStore(options.recipes === undefined ? {} : { builtIn: options.recipes, shipped: null });
-  // If the caller passes `targets` or `watch`, the user's own engine targets are not used.
+  const recipeOverrides = options.recipes === undefined ? {} : { builtIn: options.recipes, shipped: null };
+  const recipes = createRecipeStore(recipeOverrides);
   const targets =
     options.targets ??
     (options.watch === undefined ? createUserEngineTargets() : new EngineTargets({ main: options.watch }));
@@ -140,7 +140,6 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     recipes,
     scope: options.scope,
     keepsPast: options.keepsPast,
-    // Returns the warning about a trial or change that has not finished, or null.
     openRun: async (lab) => (await findTrialWarning(engine, openTrials, lab)) ?? findChangeWarning(lab),
     beingTaken: async (lab) => findSnapshotInProgress(await engine.getForLab(lab), lab),
     watchHistory: (lab, onHistory) => history.watch(lab, onHistory),
@@ -203,30 +202,31 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   });
   // Failures are reported in the engine's health.
   health.check().catch(() => undefined);
-  const closing = new AbortController();
+  const shutdown = new AbortController();
   const prebuildImages = async () => {
-    await targets.whenReady(closing.signal);
+    await targets.whenReady(shutdown.signal);
     await buildImagesInOrder(
       listPrebuiltImages(recipes),
       // The empty callback discards the build's output.
-      (name) => images.prebuild(name, () => {}, closing.signal),
-      closing.signal,
+      (name) => images.prebuild(name, () => {}, shutdown.signal),
+      shutdown.signal,
     );
   };
-  // A failed build does not reject this promise: `images` stores the error for the recipe's card. Only closing the
+  // A failed build does not reject this promise, because `images` stores the error for display. Only closing the
   // workbench rejects it.
   const prebuilding = options.makesImages === true ? prebuildImages().catch(() => undefined) : Promise.resolve();
-  // Walkthroughs and challenges call the backend through this client. They see what a challenge conceals from the user.
+  // Walkthroughs and challenges call the handlers through this client. Unlike the user, they see the fault that a
+  // challenge conceals.
   const client = createDirectClient(() => handlers);
   const walkthroughs = createWalkthroughs({ client, engine, labs, recipes, terminals: terminals.shells });
   const challengeRecords = openChallengeRecords(getStateFolder(thisHost()));
-  // The job `notice-challenge` waits until the fault of a challenge has been noticed. The job `guard-timed-links`
-  // ends the link faults that have a duration.
+  // Runs a background job. `notice-challenge` waits until the fault of a challenge has been noticed.
+  // `guard-timed-links` ends the link faults that have a duration when their time is up.
   const runJob: Workbench['runJob'] = async (job, lab) => {
     if (job === 'notice-challenge')
-      return targets.checkAll().then(() => challenges.waitUntilNoticed(lab, closing.signal));
-    const connect = () => targets.checkAll().then(() => runs.getLabDeps(lab));
-    return guardTimedLinks(connect, lab, () => directChanges.keepLinks(lab, closing.signal), closing.signal);
+      return targets.checkAll().then(() => challenges.waitUntilNoticed(lab, shutdown.signal));
+    const connectToLab = () => targets.checkAll().then(() => runs.getLabDeps(lab));
+    return guardTimedLinks(connectToLab, lab, () => directChanges.keepLinks(lab, shutdown.signal), shutdown.signal);
   };
   const createJobStarter = (job: JobName) => (lab: string) => startJob(getStateFolder(thisHost()), job, lab);
   const directChanges = new DirectChanges({ engine, labs, images }, history, {
@@ -234,7 +234,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     guardLinks: (...args) => runs.guardLinks(...args),
     guardEnd: createJobStarter('guard-timed-links'),
   });
-  const noticeLater = createJobStarter('notice-challenge');
+  const startNoticeJob = createJobStarter('notice-challenge');
   const challenges = new Challenges({
     client,
     engine,
@@ -243,7 +243,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     records: challengeRecords,
     results,
     history,
-    noticeLater,
+    noticeLater: startNoticeJob,
   });
   const handlers = createHandlers({
     engine,
@@ -275,7 +275,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     openTrials,
     runJob,
     close: async () => {
-      closing.abort();
+      shutdown.abort();
       await prebuilding;
       await challenges.close();
       await walkthroughs.close();

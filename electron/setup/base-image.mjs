@@ -5,15 +5,15 @@ import { runForOutput, SetupError } from './say.mjs';
 /**
  * Gets the Debian image that the node images are built on, and returns its tag. If no registry has it, installs the
  * packages that can bootstrap it (with the user's permission), and tries again.
- * @param {string} root the project's top folder
- * @param {Buffer | null} tar a Debian root file system that `early-base.mjs` has already bootstrapped
- * @throws SetupError with what was tried. Its exit code is 130 after Ctrl-C, otherwise 1
+ * @param {string} projectRoot
+ * @param {Buffer | null} rootfsTar a Debian root file system that `early-base.mjs` has already bootstrapped
+ * @throws SetupError that lists what was tried. Its exit code is 130 after Ctrl-C, otherwise 1
  */
-export async function ensureBaseImage(root, tar = null) {
-  let { tag, error } = await runPrepareBase(root, tar);
+export async function ensureBaseImage(projectRoot, rootfsTar = null) {
+  let { tag, error } = await runPrepareBase(projectRoot, rootfsTar);
   if (error?.code === 'image/unavailable' && canInstall() && listMissingPackages(bootstrapPackages()).length > 0) {
     await ensurePackages(bootstrapPackages());
-    ({ tag, error } = await runPrepareBase(root));
+    ({ tag, error } = await runPrepareBase(projectRoot));
   }
   if (error === undefined) return tag;
   const message = [error.message, error.detail].filter(Boolean).join('\n');
@@ -24,9 +24,9 @@ export async function ensureBaseImage(root, tar = null) {
  * Runs `prepare.js --base`, and returns the JSON that it prints.
  * @returns {Promise<{ tag?: string; error?: import('../../shared/errors.ts').WireError }>}
  */
-async function runPrepareBase(root, input = null) {
-  const args = [join(root, 'dist', 'prepare.js'), '--base', ...(input === null ? [] : ['--stdin'])];
-  const { code, stdout } = await runForOutput(process.execPath, args, { input });
+async function runPrepareBase(projectRoot, rootfsTar = null) {
+  const args = [join(projectRoot, 'dist', 'prepare.js'), '--base', ...(rootfsTar === null ? [] : ['--stdin'])];
+  const { code, stdout } = await runForOutput(process.execPath, args, { input: rootfsTar });
   if (stdout === '') throw new SetupError('The base image could not be prepared. See the error above.', '', code);
   return JSON.parse(stdout);
 }

@@ -6,24 +6,23 @@
   import ParameterField from '../parts/parameter-field.svelte';
 
   /**
-   * The fields of the deploy dialog that choose the engine target, and on an Incus cluster between containers and
+   * The fields of the deploy dialog that choose the engine target and, on an Incus cluster, whether the nodes are
    * virtual machines.
    */
   interface Props {
     /** The engine target on which the lab runs; empty for the default. */
-    on: string;
-    vm: boolean;
-    errorAt: (field: string) => { error: string | undefined; fix: string | undefined };
+    targetName: string;
+    usesVms: boolean;
+    getFieldError: (field: string) => { error: string | undefined; fix: string | undefined };
   }
-  let { on = $bindable(), vm = $bindable(), errorAt }: Props = $props();
+  let { targetName = $bindable(), usesVms = $bindable(), getFieldError }: Props = $props();
   const shell = getShell();
+  const hasChosenTarget = $derived(targetName !== '');
 
   /** The engine targets on which labs can run. The field is only shown if there is a choice. */
   let targets = $state.raw<readonly EngineTargetInfo[]>([]);
-  /**
-   * Whether to query the health of the engines. That can take seconds, so it is only done once the user has chosen one.
-   */
-  const shouldCheckHealth = $derived(on !== '');
+  /** Querying the health of the engines can take seconds, so it waits until the user has chosen a target. */
+  const shouldCheckHealth = $derived(hasChosenTarget);
   let isChecking = $state(false);
   $effect(() => {
     isChecking = shouldCheckHealth;
@@ -38,16 +37,17 @@
   });
 
   /**
-   * The help text under the field, for an engine that is ready. Why an engine is not ready is shown as the field's
-   * error instead.
+   * The help text under the field. It is empty for an engine that is not ready, whose problem is shown as the field's
+   * error.
    */
   const help = $derived.by(() => {
     if (isChecking) return words.options.checkingPlace;
-    const health = targets.find(({ name }) => name === on)?.health;
+    const health = targets.find(({ name }) => name === targetName)?.health;
     if (health?.state !== 'ready') return '';
     const notes = (health.notes ?? []).map(({ message, fix }) => (fix === '' ? message : `${message} \`${fix}\``));
     return notes.length === 0 ? health.message : notes.join(' ');
   });
+  const isChosenTargetMissing = $derived(hasChosenTarget && !targets.some(({ name }) => name === targetName));
   const targetParameter = $derived<Parameter>({
     key: 'on',
     type: 'choice',
@@ -56,8 +56,8 @@
     default: targets.find(({ isDefault }) => isDefault)?.name ?? '',
     choices: [
       ...targets.map(({ name, title }) => ({ value: name, title })),
-      // A lab file can name an engine that this machine does not have. Validation reports that.
-      ...(on === '' || targets.some(({ name }) => name === on) ? [] : [{ value: on, title: on }]),
+      // A lab file can name a target that this machine does not have. It is listed too, and validation reports it.
+      ...(isChosenTargetMissing ? [{ value: targetName, title: targetName }] : []),
     ],
   });
   const vmParameter: Parameter = {
@@ -69,14 +69,19 @@
   };
 </script>
 
-{#if targets.length > 1 || on !== ''}
+{#if targets.length > 1 || hasChosenTarget}
   <ParameterField
     parameter={targetParameter}
-    value={on === '' ? undefined : on}
-    {...errorAt('on')}
-    onValue={(value) => (on = String(value))}
+    value={hasChosenTarget ? targetName : undefined}
+    {...getFieldError('on')}
+    onValue={(value) => (targetName = String(value))}
   />
 {/if}
-{#if offersBothKinds(on)}
-  <ParameterField parameter={vmParameter} value={vm} {...errorAt('vm')} onValue={(value) => (vm = value === true)} />
+{#if offersBothKinds(targetName)}
+  <ParameterField
+    parameter={vmParameter}
+    value={usesVms}
+    {...getFieldError('vm')}
+    onValue={(value) => (usesVms = value === true)}
+  />
 {/if}

@@ -42,7 +42,7 @@
       <Button icon={Download} onclick={() => saveText(`${lab}.sh`, text, 'text/x-shellscript')}>
         {words.script.save}
       </Button>
-      <CopyButton {text} labelled small={false} />
+      <CopyButton {text} showsLabel small={false} />
     {/if}
   {/snippet}
 </Dialog>

@@ -1,25 +1,25 @@
-/** Rows that each have a kind of object and the names of such objects, e.g. `['Containers', 'a-node-1, a-node-2']`. */
-type Facts = readonly (readonly [kind: string, names: string])[];
+/** A table of objects by kind, e.g. with the row `['Containers', 'a-node-1, a-node-2']`. */
+type AffectedObjects = readonly (readonly [kind: string, names: string])[];
 
 /** The content of a confirmation dialog, which is shown before something is removed or broken. */
 export interface ConfirmationQuestion {
   /** The question, including the name of its subject, e.g. `Destroy microovn-1?`. */
   readonly title: string;
+  /** The explanation below the question. */
   readonly lead?: string;
-  /** All objects that are affected. */
-  readonly facts?: Facts;
+  readonly facts?: AffectedObjects;
   /** A sentence below the affected objects, e.g. about what is kept. */
   readonly note?: string;
   /** A checkbox, e.g. `Keep the snapshots`, and what is shown while it is checked. */
-  readonly option?: { readonly title: string; readonly facts: Facts; readonly note: string };
+  readonly option?: { readonly title: string; readonly facts: AffectedObjects; readonly note: string };
   /** The title of the cancel button, which has the focus. */
   readonly cancelTitle: string;
   /** The title of the confirm button, which repeats the verb and the name, e.g. `Destroy microovn-1`. */
   readonly confirmTitle: string;
   readonly danger?: boolean;
   /**
-   * Set if confirming does avoidable harm, so that the confirm button is set apart. The primary button is then the safe
-   * alternative with the title `alternativeTitle`, or the cancel button if that is null.
+   * Set if confirming does avoidable harm. The primary button then offers a safe alternative with this title. If the
+   * title is null, there is no alternative, and the cancel button is the primary one.
    */
   readonly risk?: { readonly alternativeTitle: string | null };
 }
@@ -48,14 +48,16 @@ export class ConfirmationDialogs {
   }
 
   /**
-   * Shows a question, and resolves to the exact response. Use it for a question with an option or a safe alternative.
+   * Shows a question, and resolves to the exact response. Use it for a question with a checkbox or a safe alternative.
    */
   choose(question: ConfirmationQuestion): Promise<ConfirmationAnswer> {
+    // Decline the question that is still open, if any.
     this.#resolveAnswer('no');
     this.#question = question;
     return new Promise((resolve) => (this.#resolveAnswer = resolve));
   }
 
+  /** Closes the dialog with the user's response. */
   answer(answer: ConfirmationAnswer): void {
     this.#question = null;
     const resolve = this.#resolveAnswer;

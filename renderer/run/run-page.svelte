@@ -7,7 +7,7 @@
   import Button from '../parts/button.svelte';
   import Mark from '../parts/mark.svelte';
   import Notice from '../parts/notice.svelte';
-  import Beside from './beside.svelte';
+  import StepsWithCanvas from './beside.svelte';
   import { getRunHeading } from './run-text.ts';
   import Steps from './steps.svelte';
 
@@ -17,8 +17,11 @@
    */
   interface Props {
     runId: string;
+    /** Called with the run now and after each change. */
     onRun: (run: RunView) => void;
+    /** Opens the lab's command history as a script. */
     onScript: (lab: string) => void;
+    /** Opens a terminal in a node. */
     onShell: (lab: string, node: string) => void;
   }
   let { runId, onRun, onScript, onShell }: Props = $props();
@@ -38,8 +41,8 @@
       (error) => (subscriptionError = error),
     );
   });
-  const lab = $derived(run?.lab);
-  const labHasNodes = $derived(lab !== undefined && (shell.stores.lab(lab)?.nodes.length ?? 0) > 0);
+  const labName = $derived(run?.lab);
+  const labHasNodes = $derived(labName !== undefined && (shell.stores.lab(labName)?.nodes.length ?? 0) > 0);
   /**
    * Returns the progress text of a running deploy. The strip shows it in place of the headline until a database has
    * formed.
@@ -51,23 +54,32 @@
   }
 </script>
 
-{#snippet steps(shown: RunView, labState: LabState | null)}
-  <Steps run={shown} lab={labState} onScript={() => onScript(shown.lab)} onShell={(node) => onShell(shown.lab, node)} />
+{#snippet steps(currentRun: RunView, labState: LabState | null)}
+  <Steps
+    run={currentRun}
+    lab={labState}
+    onScript={() => onScript(currentRun.lab)}
+    onShell={(node) => onShell(currentRun.lab, node)}
+  />
 {/snippet}
 
 <div class="page" class:alone={!labHasNodes}>
   {#if run !== null && run.id === runId}
-    {@const shown = run}
+    {@const currentRun = run}
     {#if labHasNodes}
-      {#key shown.lab}
-        <Beside lab={shown.lab} step={getDeployProgress(shown)} onShell={(node) => onShell(shown.lab, node)}>
-          {#snippet children(labState)}{@render steps(shown, labState)}{/snippet}
-        </Beside>
+      {#key currentRun.lab}
+        <StepsWithCanvas
+          lab={currentRun.lab}
+          deployProgress={getDeployProgress(currentRun)}
+          onOpenShell={(node) => onShell(currentRun.lab, node)}
+        >
+          {#snippet children(labState)}{@render steps(currentRun, labState)}{/snippet}
+        </StepsWithCanvas>
       {/key}
     {:else}
       <main id="main" class="alone-steps" tabindex="-1">
-        <h1 class="unseen">{shown.title}</h1>
-        {@render steps(shown, null)}
+        <h1 class="unseen">{currentRun.title}</h1>
+        {@render steps(currentRun, null)}
       </main>
     {/if}
   {:else if subscriptionError !== null}

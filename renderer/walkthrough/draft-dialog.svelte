@@ -29,7 +29,7 @@
     <Button onclick={onClose}>{words.common.close}</Button>
     <Button onclick={() => walkthroughDialogs.open({ kind: 'file', name: draft.path })}>{text.tryDraft}</Button>
     <Button icon={Download} onclick={() => saveText(`${lab}.md`, draft.text, 'text/markdown')}>{text.saveDraft}</Button>
-    <CopyButton text={draft.text} labelled small={false} />
+    <CopyButton text={draft.text} showsLabel small={false} />
   {/snippet}
 </Dialog>
 

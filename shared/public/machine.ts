@@ -4,8 +4,8 @@ import type { Snapshot } from './snapshot.ts';
 /** The state of the container engine. Each failure has a reason and a fix. */
 export interface EngineHealth {
   /**
-   * `looking`: the first search is running. `missing`: no socket found. `denied`: no permission. `stopped`: the
-   * socket exists, but nothing responds.
+   * `looking`: the first search for the engine's socket is running. `missing`: no socket was found. `denied`: the user
+   * may not open the socket. `stopped`: the socket exists, but nothing responds.
    */
   readonly state: 'looking' | 'ready' | 'missing' | 'denied' | 'stopped';
   /** `docker` or `podman`. Null if none was found. */
@@ -14,14 +14,14 @@ export interface EngineHealth {
   readonly apiVersion: string | null;
   readonly cores: number | null;
   readonly memoryMiB: number | null;
-  /** Set if the engine runs containers with an AppArmor profile. The privileges of a recipe list the exceptions. */
+  /** Set if the engine runs containers with an AppArmor profile. A recipe's privileges say if its nodes are exempt. */
   readonly appArmor?: true;
-  /** What was tried, one line each, e.g. `/var/run/docker.sock: no such file`. */
+  /** The sockets that were tried, each with its result, e.g. `/var/run/docker.sock: no such file`. */
   readonly tried: readonly string[];
   readonly message: string;
   /** A command that fixes the problem. Empty if there is none. */
   readonly fix: string;
-  /** Known problems for labs although the engine responds. Missing if there are none. */
+  /** Known problems that affect labs although the engine responds. Missing if there are none. */
   readonly notes?: readonly EngineNote[];
 }
 
@@ -41,7 +41,7 @@ export interface EnginePlace {
   readonly title: string;
   /** Whether labs run there if nothing else is chosen. */
   readonly isDefault: boolean;
-  /** Only set if it was requested. */
+  /** Missing unless the command has checked the engine's health. */
   readonly health?: EngineHealth;
 }
 
@@ -60,24 +60,26 @@ export interface RemovedImage {
 
 /** Which features for link faults and captures the kernel of an engine supports. */
 export interface Kernel {
-  /** What `--on` takes. */
+  /** The engine target, as `--on` names it. */
   readonly place: string;
-  /** Null if nothing was tried, because the image for it is not built. */
+  /** Null if nothing was tested, because the image that the tests run in has not been built. */
   readonly checks: readonly KernelCheck[] | null;
 }
 
 /**
- * The result of testing a kernel feature. Cuts and packet loss need `drop`. Delays, rate limits and all faults on an
- * underlay need `delay`. Packet captures need `capture`.
+ * The result of testing a kernel feature.
+ * - `drop` is needed for cuts and packet loss.
+ * - `delay` is needed for delays, rate limits and all faults on an underlay.
+ * - `capture` is needed for packet captures.
  */
 export interface KernelCheck {
   readonly ability: 'drop' | 'delay' | 'capture';
   readonly works: boolean;
-  /** The program's error message if it does not work. */
+  /** The error message of the test command, if it failed. */
   readonly why?: string;
 }
 
-/** Whether labs can run on this machine. */
+/** The report of `quorate doctor`: whether labs can run on this machine. */
 export interface Diagnosis {
   readonly engine: EngineHealth;
   readonly images: readonly { readonly recipe: string; readonly image: ImageState }[];
@@ -86,16 +88,16 @@ export interface Diagnosis {
   readonly kernels: readonly Kernel[];
   /** The engine targets. Missing if there is only one. */
   readonly places?: readonly EnginePlace[];
-  /** Only with `--clean`: the old images that it has tried to remove. */
+  /** Only with `--clean`: the old images that Quorate has tried to remove. */
   readonly removed?: readonly RemovedImage[];
-  /** With `--clean`: the labs whose engine no longer exists. */
+  /** Only with `--clean`: the labs that Quorate has forgotten, because their engine no longer exists. */
   readonly forgotten?: readonly string[];
 }
 
 /** An Incus cluster that labs can run on. */
 export interface Remote extends Pick<EngineHealth, 'state' | 'message'> {
   readonly name: string;
-  /** What `--on` takes, e.g. `incus:lab`. */
+  /** The engine target, as `--on` names it, e.g. `incus:lab`. */
   readonly place: string;
   readonly project: string;
   readonly addresses: readonly string[];

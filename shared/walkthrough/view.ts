@@ -15,59 +15,63 @@ export interface CheckView {
    * result.
    */
   readonly message: string;
-  /** When it got this state. */
+  /** When the check entered this state. */
   readonly since: Millis;
 }
 
 /** The state of a walkthrough's command, whether the learner typed it or Quorate ran it. */
 export interface CommandState {
   /**
-   * `done`: the command has succeeded once, or has failed once if it is meant to fail. A later run does not reset that.
+   * `done`: the command has had its expected outcome once, which for some commands is a failure. Running it again does
+   * not reset that.
    */
   readonly state: 'todo' | 'running' | 'done' | 'failed';
-  /** About its last run, e.g. `It failed with exit code 1.` Can have `code`. Empty if there is nothing to say. */
+  /** A remark on its last execution, e.g. `It failed with exit code 1.` Backticks mark code. Empty if there is none. */
   readonly note: string;
-  /** The end of what it printed, if it failed or did not run in a terminal. Secrets are masked. */
+  /** The end of the command's output, with secrets masked. Only set if the command failed or ran outside a terminal. */
   readonly output: string;
 }
 
 export interface WalkthroughCommandView extends CommandState {
-  /** As it can be typed, e.g. `microovn cluster join $token`. */
+  /** The command line as the learner can type it, e.g. `microovn cluster join $token`. */
   readonly line: string;
-  /** The saved outputs that it uses. */
+  /** The variables that the command line uses. */
   readonly values: readonly SavedValue[];
 }
 
+/** The output of a command, saved in a variable for later commands. */
 export interface SavedValue {
-  /** E.g. `token`. */
+  /** The variable's name, e.g. `token`. */
   readonly name: string;
-  /** Secrets are masked, e.g. `eyJzZWNyZXQiOi…`. Null while it is not known. */
+  /** The value for display, shortened if it is a secret, e.g. `eyJzZWNyZXQiOi…`. Null while it is not known. */
   readonly shown: string | null;
-  /** Index of the step whose command prints it. */
+  /** The index of the step whose command prints the value. */
   readonly step: number;
 }
 
-/** A task that a walkthrough is performing on the lab. */
+/**
+ * Work that Quorate is doing on the lab for a walkthrough: deploying the lab (`deploy`), running the current step's
+ * remaining commands (`solve`), or putting the lab into the state in which another step begins (`jump`).
+ */
 export interface WalkthroughWork {
   readonly kind: 'deploy' | 'solve' | 'jump';
   /** What is being done now, e.g. `microovn cluster add node-2`. */
   readonly message: string;
-  /** The run that does it, if there is one. */
+  /** The run that does the work, if there is one. */
   readonly runId: string | null;
-  /**
-   * Where a command is typed now. `key` is that of the terminal; null while the node has none that waits for a command.
-   */
+  /** The terminal in which Quorate is typing a command. Its `key` is null while the node has no idle terminal. */
   readonly terminal?: { readonly node: string; readonly key: string | null };
 }
 
-/** The walkthrough of a lab, at the step that is shown. */
+/** The state of a lab's walkthrough, with the details of its current step. */
 export interface WalkthroughView {
   readonly lab: string;
   readonly name: string;
   readonly title: string;
+  /** Whether the walkthrough is part of Quorate, rather than a user's file. */
   readonly shipped: boolean;
   readonly steps: readonly StepProgress[];
-  /** Index of the step that is shown. */
+  /** The index of the current step. */
   readonly at: number;
   readonly step: WalkthroughStep;
   /** The node of the step's first command that is not done; null if there is none. */
@@ -76,28 +80,30 @@ export interface WalkthroughView {
   readonly checks: Readonly<Record<string, CheckView>>;
   /** By the id of the command. */
   readonly commands: Readonly<Record<string, WalkthroughCommandView>>;
-  /** Indices of the choices that were made, by the id of the question. */
+  /** The indices of the choices that the learner has selected, by the id of the question. */
   readonly answers: Readonly<Record<string, readonly number[]>>;
-  /** All checks are done now, and all questions are answered correctly. */
+  /** Whether all checks of the current step are done, and all its questions are answered correctly. */
   readonly complete: boolean;
-  /** Indices of earlier steps that were skipped without running their commands, so that this step may not work. */
+  /**
+   * The indices of earlier steps that were skipped without running their commands. The current step may then not work.
+   */
   readonly missed: readonly number[];
-  /** True while nodes that the step names, e.g. the leader, are still being looked up, so it cannot be shown yet. */
+  /**
+   * True while the current step cannot be shown, because a node that it names by role, e.g. the leader, is not known
+   * yet.
+   */
   readonly waiting: boolean;
-  /** The closing summary. Set after the last step, in whose place it is shown. */
+  /** The closing summary, which replaces the step once the last one is finished. Null until then. */
   readonly end: WalkthroughEnd | null;
   readonly work: WalkthroughWork | null;
-  /**
-   * Why the last task (`work`) failed. Null again once another task starts, or the learner has done the failed task by
-   * hand.
-   */
+  /** Why the last `work` failed. Null again once other work starts, or the learner has done the failed work by hand. */
   readonly error: WireError | null;
-  /** Validation errors in a file that was changed meanwhile. The last valid version is shown. */
+  /** Validation errors, if the walkthrough's file was edited after the start. The last valid version stays in use. */
   readonly problems: readonly ValidationProblem[];
 }
 
 export interface WalkthroughEnd {
-  /** Sentences that sum it up. They can have `code`. */
+  /** Sentences that sum up the walkthrough. Backticks mark code. */
   readonly learned: readonly string[];
   /** Name of the next walkthrough of the course; null if there is none. */
   readonly next: string | null;
@@ -109,8 +115,8 @@ export interface StepProgress {
   /** `skipped`: a later step was shown before this one was complete. */
   readonly state: 'todo' | 'done' | 'skipped';
   /**
-   * Whether a snapshot of its start exists, so that a jump takes seconds. Otherwise the steps before it are played
-   * first.
+   * Whether a snapshot of the step's start exists, so that a jump to it takes seconds. Otherwise a jump runs the
+   * earlier steps first.
    */
   readonly saved: boolean;
 }

@@ -16,9 +16,15 @@ import { problemKeys } from './files.ts';
 /** The report of `quorate recipe test`, with the name and version hash of the tested recipe. */
 export type TestedRecipe = TestReport & { readonly recipe: string; readonly hash: string };
 
+/** The keys of one timed write or ping of a drill. */
 const drillSampleKeys: JsonKeys<DrillSample, Json.Tick> = { ms: 'number', took: 'number', ok: 'boolean' };
 
-/** The keys that `quorate drill --json` prints, with the type of each. Other keys of the model are left out. */
+/**
+ * The keys that `quorate drill --json` prints, with the type of each.
+ *
+ * In this and the other tables, `[x]` is a list of `x`, and a `flag` is either true or absent. Keys that a table does
+ * not list are not printed. The keys are published, and are documented on the `Json` types.
+ */
 export const drillKeys: JsonKeys<DrillView, Json.Drill> = {
   lab: 'text',
   recipe: 'text',

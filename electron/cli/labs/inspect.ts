@@ -26,17 +26,25 @@ import { formatRecipeCaveats } from './recipe-lines.ts';
 import { findLabRecipe } from '../../core/recipes/catalogue.ts';
 import { formatNodeVersions } from '../../../shared/text/node-versions.ts';
 
-/** Formats the `quorate logs` command that shows a quoted error in its log, if the error came from a log. */
+/**
+ * Formats the `quorate logs` command that shows a quoted error in context. Returns no lines if the error is not from a
+ * log.
+ */
 const formatLogCommand = (lab: string, { node, log }: Quote): string[] =>
   log === undefined
     ? []
     : [`  log: quorate logs ${lab} ${node} --file ${log.file} --since ${new Date(log.at).toISOString()}`];
 
+/** Only recipe folders have a version. */
+const usesRecipeFolder = ({ recipeVersion }: LabView['request']): boolean => recipeVersion !== undefined;
+
 /** Runs `quorate inspect`: prints the state of a lab, once every source has responded or timed out. */
 export async function runInspectCommand(cli: CliContext, lab: string): Promise<void> {
   await requireEngine(cli);
+  // Only the JSON output shows the nodes' resource usage.
   const view = await cli.client.call('lab.inspect', { lab, usage: cli.json }, cli.signal);
-  const followUps = view.request.then === undefined ? [] : await cli.client.call('lab.followUps', { lab }, cli.signal);
+  const hasFollowUps = view.request.then !== undefined;
+  const followUps = hasFollowUps ? await cli.client.call('lab.followUps', { lab }, cli.signal) : [];
   const inspection = buildLabInspection(view, followUps, await getRecipe(cli, view));
   printResult(cli, 'inspect', inspection, () => [...formatInspection(inspection), ...formatFollowUps(lab, followUps)]);
 }
@@ -46,8 +54,7 @@ export async function runInspectCommand(cli: CliContext, lab: string): Promise<v
  * engine to report on the recipe's image.
  */
 async function getRecipe(cli: CliContext, { name: lab, request }: LabView): Promise<LabRecipe> {
-  // Only recipe folders have a version.
-  const builtIn = request.recipeVersion === undefined ? findLabRecipe(cli.recipes, request) : undefined;
+  const builtIn = usesRecipeFolder(request) ? undefined : findLabRecipe(cli.recipes, request);
   if (builtIn !== undefined) return { card: { ...builtIn.info, image: 'unknown' } };
   return cli.client.call('lab.recipe', { lab }, cli.signal);
 }
@@ -63,9 +70,10 @@ function formatInspection(view: LabInspection): string[] {
   const hasVersions = view.nodes.some(({ versions }) => versions !== undefined);
   // The state of a challenge's lab is concealed, since it would give the fault away.
   const state = view.concealed ? 'challenge' : view.state;
-  const engineTarget = view.place === undefined ? '' : `, on ${view.place}`;
+  const linkFaults = listLabLinks(view);
+  const engineTargetSuffix = view.place === undefined ? '' : `, on ${view.place}`;
   return [
-    `${view.name} (${view.recipeTitle}), ${state}${engineTarget}`,
+    `${view.name} (${view.recipeTitle}), ${state}${engineTargetSuffix}`,
     ...formatHeadlineWithRepairs(view),
     ...formatRecipeCaveats(view.recipe),
     '',
@@ -80,7 +88,7 @@ function formatInspection(view: LabInspection): string[] {
         ...(hasVersions ? [formatNodeVersions(node)] : []),
       ]),
     ]),
-    ...(listLabLinks(view).length === 0 ? [] : ['', ...formatLinkFaults(listLabLinks(view))]),
+    ...(linkFaults.length === 0 ? [] : ['', ...formatLinkFaults(linkFaults)]),
     ...view.databases.flatMap((database) => [
       '',
       ...formatDatabase(database, nonMembers),
@@ -95,21 +103,25 @@ function formatInspection(view: LabInspection): string[] {
   ];
 }
 
-const formatConnection = ({ title, forward, commands }: LabConnection): string[] => [
+const formatConnection = ({
+  title,
+  forward: portForwardCommand,
+  commands: clientCommands,
+}: LabConnection): string[] => [
   '',
   `To connect to ${title}, leave the first command running:`,
-  ...[forward, ...commands].map((line) => `  ${line}`),
+  ...[portForwardCommand, ...clientCommands].map((line) => `  ${line}`),
 ];
 
 /** Formats the result of the client check, in which Quorate tries to use the database as a client would. */
 function formatClientCheck({ clientCheck }: DatabaseView, { request }: Pick<LabView, 'request'>): string[] {
   if (clientCheck === undefined) return [];
-  const { from, address, works } = clientCheck;
-  // For a recipe folder, the check runs the recipe's `probe` script, because not every product can try a write without
-  // committing it.
-  if (request.recipeVersion !== undefined)
-    return [`  The recipe's probe from ${from} to ${address} ${works ? 'works' : 'fails'} (it writes nothing).`];
-  return [`  A client on ${from} ${works ? 'can' : 'cannot'} write to ${address} (tried without a commit).`];
+  const { from: clientNode, address, works } = clientCheck;
+  // A recipe folder is checked by its own `probe` script, because not every product can try a write without committing
+  // it.
+  if (usesRecipeFolder(request))
+    return [`  The recipe's probe from ${clientNode} to ${address} ${works ? 'works' : 'fails'} (it writes nothing).`];
+  return [`  A client on ${clientNode} ${works ? 'can' : 'cannot'} write to ${address} (tried without a commit).`];
 }
 
 /** Formats a database and a table of its replicas. @param nonMembers the nodes that are not members of the cluster */
@@ -145,22 +157,21 @@ function formatNonVotingDatabase(database: DatabaseView): string[] {
         const status =
           replication?.state === 'outOfSync' ? `not in sync: ${replication.why}` : describeReplicaStatus(replica);
         const showsLag = answers && replication?.state !== 'outOfSync' && sync !== undefined;
-        // The tables that are excluded from replication.
-        const exclusions =
-          sync === undefined || sync.exclude.length === 0 ? [] : [`without ${sync.exclude.join(', ')}`];
+        const excludedTables = sync?.exclude ?? [];
+        const exclusionNotes = excludedTables.length === 0 ? [] : [`without ${excludedTables.join(', ')}`];
         return [
           `  ${replica.node}`,
           describeReplicaRole(replica),
           answers ? (sync?.from ?? '') : '',
           showsLag ? formatReplicaLag(sync) : '',
-          [status, ...exclusions].filter((part) => part !== '').join('; '),
+          [status, ...exclusionNotes].filter((part) => part !== '').join('; '),
         ];
       }),
     ]),
   ];
 }
 
-/** Formats a replica's replication lag. A number without a unit counts rows. */
+/** Formats a replica's replication lag. If the product does not measure the lag, this is the number of missing rows. */
 const formatReplicaLag = (sync: ReplicaSync): string =>
   sync.lag === undefined ? String(sync.behind ?? '') : (formatReplicationLag(sync) ?? '');
 
@@ -174,15 +185,15 @@ const unresponsiveLabels: Partial<Record<ReplicaKind, string>> = {
   stopped: 'server is stopped',
 };
 
-/** Describes a replica's role. If the replica does not respond, describes the reason instead, as far as it is known. */
+/** Describes a replica's role or, if the replica does not respond, why it does not. */
 function describeReplicaRole(replica: Replica): string {
   if (replica.answers) return replica.role ?? replica.kind;
   return unresponsiveLabels[replica.kind] ?? (replica.refusesStatus === true ? 'unknown' : 'no response');
 }
 
 /**
- * Describes a replica's status. For an unresponsive replica it returns the time of the last response instead, because
- * the term and index are then stale. A stopped server has no such time.
+ * Describes a replica's status. If the replica has stopped responding, returns the time of its last response instead,
+ * to show how stale its row is. That time is left out if the server is known to be stopped.
  */
 function describeReplicaStatus({ answers, kind, status, impaired, observedAt }: Replica): string {
   if (answers || kind === 'stopped' || observedAt === null) return status ?? impaired?.message ?? '';
@@ -211,9 +222,10 @@ function formatMembers({ members, nodes }: LabView): string[] {
   ]);
   const headings = ['MEMBER', 'ADDRESS', 'ROLE', 'STATUS', 'RESPONDS', 'FAILURE DOMAIN', 'MESSAGE'];
   // The columns after STATUS are only shown if some member has a value in them.
-  const requiredColumns = 4;
-  const isShown = (_: string, column: number) => column < requiredColumns || rows.some((row) => row[column] !== '');
-  return formatTable([headings, ...rows].map((row) => row.filter(isShown)));
+  const requiredColumnCount = 4;
+  const isColumnShown = (_: string, column: number) =>
+    column < requiredColumnCount || rows.some((row) => row[column] !== '');
+  return formatTable([headings, ...rows].map((row) => row.filter(isColumnShown)));
 }
 
 /**
@@ -221,7 +233,8 @@ function formatMembers({ members, nodes }: LabView): string[] {
  * responding.
  */
 function formatReportedStatus({ status, answers, observedAt }: MemberView): string {
-  if (status === null || answers || observedAt === null) return status ?? '';
+  if (status === null) return '';
+  if (answers || observedAt === null) return status;
   return `${status} at ${new Date(observedAt).toLocaleTimeString('en-GB')}`;
 }
 
@@ -231,9 +244,9 @@ function formatReportedStatus({ status, answers, observedAt }: MemberView): stri
  */
 function formatEntities(entities: readonly EntityView[]): string[] {
   if (entities.length === 0) return [];
-  const listLocations = ({ state, on }: EntityView) =>
-    on.map((location) => {
-      const repeatsEntityState = on.length === 1 && location.state === state;
+  const listLocations = ({ state, on: locations }: EntityView) =>
+    locations.map((location) => {
+      const repeatsEntityState = locations.length === 1 && location.state === state;
       return location.state === null || repeatsEntityState ? location.node : `${location.node} ${location.state}`;
     });
   return [

@@ -5,7 +5,7 @@ import { didYouMean } from '../../lib/did-you-mean.ts';
  * Command names that users know from other tools, each group with the `quorate` commands to suggest instead. Only
  * commands that exist at the current level are suggested. Both lists are separated by spaces.
  */
-const synonyms: readonly (readonly [words: string, meant: string])[] = [
+const synonyms: readonly (readonly [foreignNames: string, suggestions: string])[] = [
   ['status ps ls labs', 'list inspect'],
   ['show describe info get', 'inspect list'],
   ['rm remove delete del down', 'destroy remove'],
@@ -27,17 +27,17 @@ const synonyms: readonly (readonly [words: string, meant: string])[] = [
 
 /**
  * Makes Commander print a command's usage errors in the format of all other errors, with a suggested fix.
- * @param path e.g. `quorate member`
+ * @param commandPath e.g. `quorate member`
  */
-export function configureUsageErrors(command: Command, path: string): void {
-  command.configureOutput({ outputError: (text, write) => write(formatUsageError(text, command, path)) });
+export function configureUsageErrors(command: Command, commandPath: string): void {
+  command.configureOutput({ outputError: (text, write) => write(formatUsageError(text, command, commandPath)) });
 }
 
 /**
  * Reformats an error text of Commander, such as `error: unknown option '--nme'` with the second line
  * `(Did you mean --name?)`, as a message and a `fix:` line.
  */
-function formatUsageError(text: string, command: Command, path: string): string {
+function formatUsageError(text: string, command: Command, commandPath: string): string {
   const [firstLine = '', commanderHint] = text
     .replace(/^error: /, '')
     .trim()
@@ -51,10 +51,13 @@ function formatUsageError(text: string, command: Command, path: string): string 
       : `There is no command "${unknownCommand}"`;
   const suggestions = unknownCommand === undefined ? [] : suggestCommands(unknownCommand, command);
   const commandHint =
-    suggestions.length > 0 ? `Did you mean ${suggestions.map((one) => `\`${path} ${one}\``).join(' or ')}? ` : '';
+    suggestions.length > 0
+      ? `Did you mean ${suggestions.map((one) => `\`${commandPath} ${one}\``).join(' or ')}? `
+      : '';
   const optionHint =
     unknownCommand === undefined && commanderHint !== undefined ? `${commanderHint.replaceAll(/[()]/g, '')} ` : '';
-  return `quorate: ${message.replace(/\.$/, '')}.\n  fix: ${commandHint}${optionHint}${suggestAlternative(firstLine, command)}See \`${path} --help\`.\n`;
+  const usageHint = suggestAlternative(firstLine, command);
+  return `quorate: ${message.replace(/\.$/, '')}.\n  fix: ${commandHint}${optionHint}${usageHint}See \`${commandPath} --help\`.\n`;
 }
 
 /**
@@ -68,11 +71,11 @@ function suggestAlternative(errorMessage: string, command: Command): string {
 }
 
 /**
- * Rewrites `help snapshot take` as `snapshot take --help`. Commander's own `help` reads only one argument, and exits
- * with the current `process.exitCode`, which is 1 until the command has finished.
+ * Rewrites `help snapshot take` as `snapshot take --help`. Commander's own `help` command has two problems: it reads
+ * only one argument, and it exits with `process.exitCode`, which Quorate holds at 1 until a command has finished.
  */
 export function withHelpOption(program: Command, argv: readonly string[]): readonly string[] {
-  const path: string[] = [];
+  const commandPath: string[] = [];
   let command = program;
   let isHelpRequested = false;
   for (const arg of argv) {
@@ -81,21 +84,21 @@ export function withHelpOption(program: Command, argv: readonly string[]): reado
       isHelpRequested = true;
       continue;
     }
-    path.push(arg);
+    commandPath.push(arg);
     const subcommand = command.commands.find((one) => one.name() === arg || one.aliases().includes(arg));
     // For an unknown command, leave out `--help`, so that Commander reports the command as unknown.
-    if (subcommand === undefined) return isHelpRequested ? path : argv;
+    if (subcommand === undefined) return isHelpRequested ? commandPath : argv;
     command = subcommand;
   }
-  return isHelpRequested ? [...path, '--help'] : argv;
+  return isHelpRequested ? [...commandPath, '--help'] : argv;
 }
 
 /** Suggests commands for an unknown command name: its synonyms, or else the command with the most similar spelling. */
 function suggestCommands(typedName: string, command: Command): readonly string[] {
   if (typedName === 'version' && command.parent === null) return ['--version'];
   const commandNames = command.commands.map((one) => one.name()).filter((name) => !name.startsWith('__'));
-  const synonymGroup = synonyms.find(([words]) => words.split(' ').includes(typedName));
-  const equivalents = synonymGroup?.[1].split(' ') ?? [];
+  const [, suggestions] = synonyms.find(([foreignNames]) => foreignNames.split(' ').includes(typedName)) ?? [];
+  const equivalents = suggestions?.split(' ') ?? [];
   const available = equivalents.filter((name) => commandNames.includes(name));
   if (available.length > 0) return available;
   const similarName = didYouMean(typedName, commandNames);
@@ -112,12 +115,14 @@ const optionsByField: Readonly<Record<string, string>> = { nodes: '--nodes', mem
 export function withOptionNames(text: string, argv: readonly string[]): string {
   // The command line, with `--nodes=3` normalised to `--nodes 3`.
   const commandLine = argv.join(' ').replaceAll(/(^| )(--[\w-]+)=/g, '$1$2 ');
-  return text.replaceAll(/`(?:settings\.([\w-]+)|(nodes|memoryMiB))`/g, (match, setting?: string, key?: string) => {
-    // Each match has either a `setting` or a `key`. It is replaced only if the user typed one of its options.
-    const possibleOptions =
-      setting === undefined ? [optionsByField[key ?? '']] : [`--set ${setting}`, `--set-file ${setting}`];
-    const valueSeparator = setting === undefined ? ' ' : '=';
-    const typedOption = possibleOptions.find((option) => commandLine.includes(`${option}${valueSeparator}`));
+  const findTypedOption = (options: readonly (string | undefined)[], valueSeparator: string) =>
+    options.find((option) => commandLine.includes(`${option}${valueSeparator}`));
+  const quotedField = /`(?:settings\.([\w-]+)|(nodes|memoryMiB))`/g;
+  return text.replaceAll(quotedField, (match, setting?: string, topLevelField?: string) => {
+    const typedOption =
+      setting === undefined
+        ? findTypedOption([optionsByField[topLevelField ?? '']], ' ')
+        : findTypedOption([`--set ${setting}`, `--set-file ${setting}`], '=');
     return typedOption === undefined ? match : `\`${typedOption}\``;
   });
 }

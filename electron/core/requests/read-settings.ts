@@ -7,19 +7,18 @@ import { ErrorCollector } from '../../lib/error-collector.ts';
 
 /**
  * Validates the settings of a recipe or action against its parameters, and fills in the defaults.
- * @param owner what has these settings, for error messages
- * @param parentField the name of the field that contains them
- * @throws LabError 'input/unknown' | 'input/invalid' with the field `PARENT.KEY`, e.g. `settings.tls`. If several
- *   values are invalid, the further errors are in `others`
+ * @param owner whose settings they are, for error messages
+ * @param parentField the field that contains the settings. An error is attributed to e.g. `settings.tls`
+ * @throws LabError 'input/unknown' | 'input/invalid' for the first bad setting, with further errors in its `others`
  */
 export function validateSettings(
-  given: Readonly<Record<string, Setting>>,
+  input: Readonly<Record<string, Setting>>,
   parameters: readonly Parameter[],
   owner: 'recipe' | 'action' = 'recipe',
   parentField = 'settings',
 ): Readonly<Record<string, Setting>> {
   const errors = new ErrorCollector();
-  const settings = collectSettings(given, parameters, errors, owner, parentField);
+  const settings = collectSettings(input, parameters, errors, owner, parentField);
   errors.throwIfAny();
   return settings;
 }
@@ -29,51 +28,51 @@ export function validateSettings(
  * their defaults.
  */
 export function collectSettings(
-  given: Readonly<Record<string, Setting>>,
+  input: Readonly<Record<string, Setting>>,
   parameters: readonly Parameter[],
   errors: ErrorCollector,
   owner: 'recipe' | 'action' = 'recipe',
   parentField = 'settings',
 ): Readonly<Record<string, Setting>> {
-  for (const key of Object.keys(given)) {
+  for (const key of Object.keys(input)) {
     if (parameters.some((parameter) => parameter.key === key)) continue;
-    const known = parameters.map((parameter) => parameter.key).join(', ');
-    const fix = known === '' ? 'It has no settings.' : `Available settings: ${known}.`;
+    const knownKeys = parameters.map((parameter) => parameter.key).join(', ');
+    const fix = knownKeys === '' ? 'It has no settings.' : `Available settings: ${knownKeys}.`;
     const message = `This ${owner} has no setting "${truncateUserInput(key)}".`;
     errors.add(new LabError('input/unknown', message, { field: `${parentField}.${key}`, fix }));
   }
   const settings = parameters.map((parameter) => {
     const { key } = parameter;
-    const value = (Object.hasOwn(given, key) ? given[key] : undefined) ?? parameter.default;
-    return [
-      key,
-      errors.attempt(() => readSetting(value, parameter, `${parentField}.${key}`), parameter.default),
-    ] as const;
+    const value = (Object.hasOwn(input, key) ? input[key] : undefined) ?? parameter.default;
+    const validValue = errors.attempt(
+      () => validateSetting(value, parameter, `${parentField}.${key}`),
+      parameter.default,
+    );
+    return [key, validValue] as const;
   });
   return Object.fromEntries(settings);
 }
 
-/**
- * Formats a field for a message. Fields number the actions of `then` from 0, but messages number all list items from 1.
- */
+/** Formats a field's path for a message, which counts follow-ups from 1: `then.0.on` becomes `then.1.on`. */
 const formatField = (field: string) => field.replace(/(?<=^then\.)\d+/, (index) => String(Number(index) + 1));
 
 /**
  * Validates one value against the type of its parameter: an integer, a text, a boolean or a choice.
  * @throws LabError
  */
-function readSetting(value: Setting, parameter: Parameter, field: string): Setting {
+function validateSetting(value: Setting, parameter: Parameter, field: string): Setting {
   if (parameter.type === 'integer') return requireAmount(value, parameter, field, formatField(field));
-  if (parameter.type === 'text') return readText(String(value), parameter, field);
+  if (parameter.type === 'text') return validateText(String(value), parameter, field);
   const text =
     parameter.type === 'boolean'
       ? String(parseBooleanWord(String(value)) ?? value)
       : resolveChoice(String(value), parameter.choices);
-  const allowed = parameter.type === 'boolean' ? ['true', 'false'] : parameter.choices.map((choice) => choice.value);
-  if (!allowed.includes(text)) {
+  const allowedValues =
+    parameter.type === 'boolean' ? ['true', 'false'] : parameter.choices.map((choice) => choice.value);
+  if (!allowedValues.includes(text)) {
     throw new LabError(
       'input/invalid',
-      `\`${formatField(field)}\` must be ${allowed.join(' or ')}, not "${truncateUserInput(text)}".`,
+      `\`${formatField(field)}\` must be ${allowedValues.join(' or ')}, not "${truncateUserInput(text)}".`,
       {
         field,
       },
@@ -83,33 +82,32 @@ function readSetting(value: Setting, parameter: Parameter, field: string): Setti
 }
 
 /**
- * Resolves a choice by its value, or by its title in forms, e.g. `tls` for `ssl`. Returns `word` unchanged if nothing
- * matches.
+ * Returns the value of the choice that the input names, by its value or by its title. Returns the input unchanged if no
+ * choice matches.
  */
-function resolveChoice(word: string, choices: readonly { readonly value: string; readonly title: string }[]): string {
-  // Also try the word as a number in its plain form, e.g. `1.5` for `1.50`.
-  const spellings = hasThousandsSeparator(word) ? [word] : [word, String(parseYamlNumber(word))];
+function resolveChoice(input: string, choices: readonly { readonly value: string; readonly title: string }[]): string {
+  // Also try the input as a number in its plain form, e.g. `1.5` for `1.50`.
+  const spellings = hasThousandsSeparator(input) ? [input] : [input, String(parseYamlNumber(input))];
   const exactMatch = spellings.find((one) => choices.some(({ value }) => value === one));
   if (exactMatch !== undefined) return exactMatch;
   // Ignore case and Unicode width, and treat `tls` and `ssl` as the same word.
   const normalise = (text: string) => text.normalize('NFKC').toLowerCase().replace(/^tls$/, 'ssl');
-  return choices.find(({ value, title }) => [value, title].map(normalise).includes(normalise(word)))?.value ?? word;
+  return choices.find(({ value, title }) => [value, title].map(normalise).includes(normalise(input)))?.value ?? input;
 }
 
-/**
- * Validates a text setting: whether it may be empty, its length and its characters. `parameter.lines` allows several
- * lines.
- */
-function readText(given: string, parameter: Extract<Parameter, { type: 'text' }>, field: string): string {
+/** Validates a text setting: whether it may be empty, its length and its characters. */
+function validateText(input: string, parameter: Extract<Parameter, { type: 'text' }>, field: string): string {
+  const isMultiline = parameter.lines === true;
   // Normalise line endings, since a shell passes those of a file unchanged: `--set key="$(cat FILE)"`.
-  const text = parameter.lines === true ? normaliseLineEnds(given) : given;
-  const invalid = (why: string) => new LabError('input/invalid', `\`${formatField(field)}\` ${why}.`, { field });
-  if (parameter.required === true && text.trim() === '') throw invalid('must not be empty');
+  const text = isMultiline ? normaliseLineEnds(input) : input;
+  const createInvalidError = (why: string) =>
+    new LabError('input/invalid', `\`${formatField(field)}\` ${why}.`, { field });
+  if (parameter.required === true && text.trim() === '') throw createInvalidError('must not be empty');
   if (text.length > parameter.max)
-    throw invalid(`has ${text.length} characters, but at most ${parameter.max} are allowed`);
+    throw createInvalidError(`has ${text.length} characters, but at most ${parameter.max} are allowed`);
   // A text with several lines may contain tabs and line feeds.
-  const forbiddenCharacters = parameter.lines === true ? /[\u0000-\u0008\u000b-\u001f\u007f]/ : /[\u0000-\u001f\u007f]/;
-  if (forbiddenCharacters.test(text)) throw invalid('contains control characters');
+  const forbiddenCharacters = isMultiline ? /[\u0000-\u0008\u000b-\u001f\u007f]/ : /[\u0000-\u001f\u007f]/;
+  if (forbiddenCharacters.test(text)) throw createInvalidError('contains control characters');
   return text;
 }
 

@@ -7,20 +7,26 @@ import { listKnownSockets } from './known-sockets.ts';
 /** An address at which an engine might listen. */
 export interface EngineCandidate {
   readonly endpoint: EngineEndpoint;
-  /** The endpoint for messages: the path of a socket, or e.g. `ssh://me@far`. */
+  /** The endpoint as messages show it: the path of a socket, or e.g. `ssh://me@example.com`. */
   readonly text: string;
   readonly kind: 'docker' | 'podman';
-  /** The `EngineTarget.name`. For desktop programs, this is the name of the Docker context that they create. */
+  /**
+   * The name of the engine target. For a program such as Docker Desktop, it is the name of the Docker context that the
+   * program creates.
+   */
   readonly targetName: string;
 }
 
-/** The addresses to probe, in order, and in `settingErrors` one message for each setting that cannot be used. */
+/** The addresses to probe in order, and a message for each setting that cannot be used. */
 export interface EngineCandidateList {
   readonly candidates: readonly EngineCandidate[];
   readonly settingErrors: readonly string[];
   /** Whether the user chose a specific engine, in which case no other may be used instead. */
   readonly isExplicit: boolean;
 }
+
+/** A candidate, or a message that says why the setting that names it cannot be used. */
+type CandidateOrError = EngineCandidate | string;
 
 const formatHint = 'must be unix://PATH, npipe://PATH, tcp://HOST:PORT or ssh://USER@HOST';
 
@@ -38,26 +44,22 @@ export async function findEngineCandidates(host: HostEnvironment): Promise<Engin
       isExplicit: true,
     };
   }
+  const isAllowedKind = (kind: EngineCandidate['kind']) => requestedKind === '' || kind === requestedKind;
   for (const kind of ['docker', 'podman'] as const) {
-    const candidateOrError =
-      requestedKind === '' || kind === requestedKind ? await readCandidateFromVariable(host, kind) : null;
+    const candidateOrError = isAllowedKind(kind) ? await readCandidateFromVariable(host, kind) : null;
     if (candidateOrError !== null) return toSingleCandidate(candidateOrError);
   }
   const contextName = requestedKind === 'podman' ? null : await getCurrentDockerContext(host);
   const contextOrError = contextName === null ? null : await readCandidateFromContext(host, contextName);
-  // Here, and for the variables above, a string instead of a candidate is the message that says why the setting is
-  // unusable.
-  const refused = typeof contextOrError === 'string' ? [contextOrError] : [];
-  const withDuplicates = [
-    ...(contextOrError === null || typeof contextOrError === 'string' ? [] : [contextOrError]),
-    ...listDefaultCandidates(host),
-  ];
+  const isError = typeof contextOrError === 'string';
+  const settingErrors = isError ? [contextOrError] : [];
+  const contextCandidates = contextOrError === null || isError ? [] : [contextOrError];
+  const withDuplicates = [...contextCandidates, ...listDefaultCandidates(host)];
   const candidates = withDuplicates.filter(({ text, kind }, index) => {
-    const isRequestedKind = requestedKind === '' || kind === requestedKind;
     const isFirstOccurrence = withDuplicates.findIndex((other) => other.text === text) === index;
-    return isRequestedKind && isFirstOccurrence;
+    return isAllowedKind(kind) && isFirstOccurrence;
   });
-  return { candidates, settingErrors: refused, isExplicit: false };
+  return { candidates, settingErrors, isExplicit: false };
 }
 
 /** Checks whether the user has selected an engine, with an environment variable or Docker's current context. */
@@ -84,52 +86,51 @@ export async function findTargetCandidates(host: HostEnvironment, targetName: st
   };
 }
 
-/**
- * Wraps the one address that the user chose.
- * @param candidateOrError a candidate, or the message that says why the setting is unusable
- */
-function toSingleCandidate(candidateOrError: EngineCandidate | string): EngineCandidateList {
+/** Wraps the one address that the user chose, or the error of that setting. */
+function toSingleCandidate(candidateOrError: CandidateOrError): EngineCandidateList {
   if (typeof candidateOrError === 'string')
     return { candidates: [], settingErrors: [candidateOrError], isExplicit: true };
   return { candidates: [candidateOrError], settingErrors: [], isExplicit: true };
 }
 
-/** Reads DOCKER_HOST or CONTAINER_HOST. Returns null if it is unset, and a message if it is invalid. */
+/** Reads DOCKER_HOST or CONTAINER_HOST. Returns null if the variable is unset. */
 async function readCandidateFromVariable(
   host: HostEnvironment,
   kind: EngineCandidate['kind'],
-): Promise<EngineCandidate | string | null> {
+): Promise<CandidateOrError | null> {
   const { env } = host;
   const name = kind === 'docker' ? 'DOCKER_HOST' : 'CONTAINER_HOST';
   const url = env[name] ?? '';
   if (url === '') return null;
   const usesTls =
     kind === 'docker' && [env['DOCKER_TLS_VERIFY'], env['DOCKER_TLS']].some((value) => (value ?? '') !== '');
-  const certificates = usesTls ? (env['DOCKER_CERT_PATH'] ?? join(host.home, '.docker')) : undefined;
+  const certificateFolder = usesTls ? (env['DOCKER_CERT_PATH'] ?? join(host.home, '.docker')) : undefined;
   const skipVerify = usesTls && (env['DOCKER_TLS_VERIFY'] ?? '') === '';
   const sshKey = kind === 'podman' ? env['CONTAINER_SSHKEY'] : undefined;
-  return readCandidateFromUrl(url, name, { kind, targetName: kind }, { certificates, skipVerify, sshKey });
+  return readCandidateFromUrl(
+    url,
+    name,
+    { kind, targetName: kind },
+    { certificates: certificateFolder, skipVerify, sshKey },
+  );
 }
 
-/** Reads the address of a Docker context. Returns a message if the context has no usable address. */
-async function readCandidateFromContext(host: HostEnvironment, name: string): Promise<EngineCandidate | string> {
+/** Reads the address of a Docker context. */
+async function readCandidateFromContext(host: HostEnvironment, name: string): Promise<CandidateOrError> {
   const context = (await readDockerContexts(host)).find((other) => other.name === name);
   if (context?.url === undefined) return `Docker context ${name}: has no endpoint`;
   return readCandidateFromUrl(context.url, `Docker context ${name}`, { kind: 'docker', targetName: name }, context);
 }
 
-/**
- * Converts a URL into a candidate. If the URL is invalid, returns a message that names `source`, the setting it came
- * from.
- */
+/** Converts a URL into a candidate. @param settingName where the URL came from, for the error message */
 async function readCandidateFromUrl(
   url: string,
-  source: string,
+  settingName: string,
   target: Pick<EngineCandidate, 'kind' | 'targetName'>,
   options: EndpointOptions,
-): Promise<EngineCandidate | string> {
+): Promise<CandidateOrError> {
   const endpoint = await readEndpoint(url, options);
-  if (endpoint === null) return `${source} ${stripUrlPassword(url)}: ${formatHint}`;
+  if (endpoint === null) return `${settingName} ${stripUrlPassword(url)}: ${formatHint}`;
   const text = 'socketPath' in endpoint ? endpoint.socketPath : stripUrlPassword(url);
   return { endpoint, text, ...target };
 }

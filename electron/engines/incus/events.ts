@@ -7,7 +7,10 @@ import type { IncusApi } from './api.ts';
 import { readAddresses } from './instance.ts';
 import { findRecord, listRecords, type IncusRecord } from './records.ts';
 
-/** Part of `Event` of Incus with its `EventLifecycle` (shared/api/event.go). */
+/**
+ * The fields of an Incus lifecycle event that Quorate uses. See `Event` and `EventLifecycle` in Incus'
+ * shared/api/event.go.
+ */
 interface LifecycleEvent {
   readonly type: string;
   readonly timestamp: string;
@@ -45,10 +48,11 @@ export interface IncusEventSources {
 }
 
 /**
- * Follows the lifecycle events of the whole Incus cluster through one member, together with host outages, until the
- * signal aborts or the connection closes. Resolves when the cluster has accepted the request.
- * An Incus event names only an instance or a profile. Its lab is looked up in the record of that name, which is an
- * Incus profile in which Quorate stores labels.
+ * Reports the lifecycle events of the whole Incus cluster, and outages of its hosts, until the signal aborts or the
+ * connection closes. Resolves once the subscription is active.
+ *
+ * An Incus event names only an instance or a profile. The lab is looked up in the *record* of that name: an Incus
+ * profile in which Quorate stores the labels of a node, a network or a node's link faults.
  */
 export async function followIncusEvents(
   { api, hosts, inspectNode }: IncusEventSources,
@@ -63,14 +67,14 @@ export async function followIncusEvents(
   const translator = new IncusEventTranslator(api, records, inspectNode);
   // Events are processed sequentially, so that they stay in order although some need a request.
   let queue = Promise.resolve();
-  const enqueue = (read: () => Promise<readonly EngineEvent[]>) => {
+  const enqueue = (produceEvents: () => Promise<readonly EngineEvent[]>) => {
     queue = queue.then(async () => {
       try {
-        const events = await read();
+        const events = await produceEvents();
         if (!signal.aborted) events.forEach(onEvent);
       } catch (error) {
-        // Closing the socket triggers `onEnd`, after which the caller lists everything again and finds what was missed.
         if (!(error instanceof LabError)) throw error;
+        // This triggers `onEnd`, after which the caller lists everything again and finds what was missed.
         socket.terminate();
       }
     });
@@ -89,88 +93,85 @@ export async function followIncusEvents(
   });
 }
 
-function whenClosed(socket: WebSocket, then: () => void): void {
-  if (socket.readyState === socket.CLOSED) then();
-  else socket.once('close', then);
+function whenClosed(socket: WebSocket, onClosed: () => void): void {
+  if (socket.readyState === socket.CLOSED) onClosed();
+  else socket.once('close', onClosed);
 }
 
 /** Translates Incus lifecycle events into `EngineEvent`s. */
 export class IncusEventTranslator {
-  /** The networks that each node was last seen attached to, by node name. */
-  readonly #attached = new Map<string, readonly string[]>();
+  /** The networks that each node was last seen attached to, by instance name. */
+  readonly #networksByInstance = new Map<string, readonly string[]>();
 
-  /**
-   * @param records the known records by name. A record is an Incus profile in which Quorate stores the labels and facts
-   *   of a node, a network or a node's link faults
-   */
+  /** @param records the known records by name, which this class uses as its cache */
   constructor(
     private readonly api: IncusApi,
     private readonly records: Map<string, IncusRecord>,
     private readonly inspectNode: (id: string) => Promise<FoundNode | null>,
   ) {}
 
-  /** Translates one event of an instance or a profile. Returns nothing for objects that are not Quorate's. */
+  /** Translates one event of an instance or a profile. Returns no events for objects that are not Quorate's. */
   async read({ type, timestamp, metadata }: LifecycleEvent): Promise<readonly EngineEvent[]> {
-    const [, kind, name = ''] = /^\/1\.0\/(instances|profiles)\/([^/?]+)/.exec(metadata?.source ?? '') ?? [];
-    if (type !== 'lifecycle' || kind === undefined) return [];
+    const [, collection, name = ''] = /^\/1\.0\/(instances|profiles)\/([^/?]+)/.exec(metadata?.source ?? '') ?? [];
+    if (type !== 'lifecycle' || collection === undefined) return [];
     const { action, requestor } = metadata;
     const at = Date.parse(timestamp);
-    if (kind === 'profiles') return this.#readProfileEvent(name, action, at);
+    if (collection === 'profiles') return this.#translateProfileEvent(name, action, at);
     const isCreated = action === 'instance-created';
     // A new instance may reuse a name, so its cached record could be outdated.
-    const record = (isCreated ? null : this.records.get(name)) ?? (await this.#fetchRecord(name));
+    const cachedRecord = isCreated ? null : this.records.get(name);
+    const record = cachedRecord ?? (await this.#fetchRecord(name));
     if (record?.kind !== 'node') return [];
-    if (action === 'instance-updated') return this.#readUpdate(record, at);
+    if (action === 'instance-updated') return this.#translateInstanceUpdate(record, at);
     const engineActions = engineActionsByIncusAction[action] ?? [];
     // Omit `stop` for a node that exited by itself.
     const wasRequested = requestor !== undefined && requestor !== null;
     const reportedActions = engineActions.filter((engineAction) => engineAction !== 'stop' || wasRequested);
-    if (isCreated) this.#attached.delete(name);
+    if (isCreated) this.#networksByInstance.delete(name);
     if (action === 'instance-deleted') {
       this.records.delete(name);
-      this.#attached.delete(name);
+      this.#networksByInstance.delete(name);
     }
-    return reportedActions.map((engineAction) => nodeEvent(record, engineAction, at));
+    return reportedActions.map((engineAction) => buildNodeEvent(record, engineAction, at));
   }
 
   /** Returns the events for the nodes of a host that was lost or is back. */
   readHost(host: string, isOnline: boolean): readonly EngineEvent[] {
     return [...this.records.values()]
       .filter(({ kind, facts }) => kind === 'node' && facts['host'] === host)
-      .map((record) => nodeEvent(record, isOnline ? 'reachable' : 'unreachable', Date.now()));
+      .map((record) => buildNodeEvent(record, isOnline ? 'reachable' : 'unreachable', Date.now()));
   }
 
   /**
    * Derives `connect` and `disconnect` events from an instance update by comparing its networks, since Incus does not
    * say what changed.
    */
-  async #readUpdate(record: IncusRecord, at: number): Promise<readonly EngineEvent[]> {
-    const currentNetworks = (await this.inspectNode(record.facts['id'] ?? ''))?.attached.map(({ network }) => network);
+  async #translateInstanceUpdate(record: IncusRecord, at: number): Promise<readonly EngineEvent[]> {
+    const node = await this.inspectNode(record.facts['id'] ?? '');
+    const currentNetworks = node?.attached.map(({ network }) => network);
     if (currentNetworks === undefined) return [];
-    const previousNetworks = this.#attached.get(record.name) ?? Object.keys(readAddresses(record.labels));
-    this.#attached.set(record.name, currentNetworks);
+    const previousNetworks = this.#networksByInstance.get(record.name) ?? Object.keys(readAddresses(record.labels));
+    this.#networksByInstance.set(record.name, currentNetworks);
+    const leftNetworks = previousNetworks.filter((network) => !currentNetworks.includes(network));
+    const joinedNetworks = currentNetworks.filter((network) => !previousNetworks.includes(network));
     return [
-      ...previousNetworks
-        .filter((network) => !currentNetworks.includes(network))
-        .map(() => nodeEvent(record, 'disconnect', at)),
-      ...currentNetworks
-        .filter((network) => !previousNetworks.includes(network))
-        .map(() => nodeEvent(record, 'connect', at)),
+      ...leftNetworks.map(() => buildNodeEvent(record, 'disconnect', at)),
+      ...joinedNetworks.map(() => buildNodeEvent(record, 'connect', at)),
     ];
   }
 
   /** Translates an event of a profile. Only the records of networks and of link faults yield events. */
-  async #readProfileEvent(name: string, action: string, at: number): Promise<readonly EngineEvent[]> {
-    const isGone = action === 'profile-deleted';
-    const record = this.records.get(name) ?? (isGone ? null : await this.#fetchRecord(name));
+  async #translateProfileEvent(name: string, action: string, at: number): Promise<readonly EngineEvent[]> {
+    const isDeleted = action === 'profile-deleted';
+    const record = this.records.get(name) ?? (isDeleted ? null : await this.#fetchRecord(name));
     // A node's record stays cached until the event for the deletion of its instance.
-    if (isGone && record?.kind !== 'node') this.records.delete(name);
+    if (isDeleted && record?.kind !== 'node') this.records.delete(name);
     const lab = record?.labels[labelKeys.lab] ?? '';
     if (record?.kind === 'links')
       return [{ at, kind: 'network', action: 'links', lab, name, id: name, exitCode: null }];
-    const isCreatedOrGone = isGone || action === 'profile-created';
-    if (record?.kind !== 'network' || !isCreatedOrGone) return [];
-    return [{ at, kind: 'network', action: isGone ? 'destroy' : 'create', lab, name, id: name, exitCode: null }];
+    const isCreatedOrDeleted = isDeleted || action === 'profile-created';
+    if (record?.kind !== 'network' || !isCreatedOrDeleted) return [];
+    return [{ at, kind: 'network', action: isDeleted ? 'destroy' : 'create', lab, name, id: name, exitCode: null }];
   }
 
   async #fetchRecord(name: string): Promise<IncusRecord | null> {
@@ -180,7 +181,7 @@ export class IncusEventTranslator {
   }
 }
 
-function nodeEvent({ facts, labels, name }: IncusRecord, action: string, at: number): EngineEvent {
+function buildNodeEvent({ facts, labels, name }: IncusRecord, action: string, at: number): EngineEvent {
   const lab = labels[labelKeys.lab] ?? '';
   return { at, kind: 'node', action, lab, name: labels[labelKeys.node] ?? name, id: facts['id'] ?? '', exitCode: null };
 }

@@ -13,36 +13,35 @@ import { addHintsFromWarning, buildSymptomReport, buildInitialHints } from './di
 import type { ChallengeSetUp, StagedTrouble } from './record.ts';
 import { measureRedundancy } from './redundancy.ts';
 
-/** These are multiplied by the lab's timeout factor. */
-const timeoutsMs = {
-  /**
-   * The time for a new lab to become healthy. Also the time for a trouble's warning to appear, in addition to the
-   * recipe's failover time.
-   */
-  notice: 60_000,
-  /** A trouble that may heal by itself counts as harmless if the lab is healthy after this time. */
-  harmless: 15_000,
-} as const;
+/** How long a new lab may take to become healthy. Like the times below, it is multiplied by the timeout factor. */
+const healthyTimeoutMs = 60_000;
+/** How long a trouble's warning may take to appear, in addition to the recipe's failover time. */
+const warningTimeoutMs = 60_000;
+/** A trouble that may heal by itself counts as harmless if the lab is healthy after this time. */
+const harmlessAfterMs = 15_000;
 
 /**
- * Sets up a challenge in a new lab: waits until the lab is healthy, writes data, and stages the first task that does
- * harm. A task is a list of one or two troubles, and the later tasks are fallbacks. The report is the symptom that the
- * learner is told.
- * A warning can take half a minute to appear, so it is only awaited here if the report or the next trouble depends on
- * it. Otherwise the result has the deadline `noticeBy`, and the warning is awaited later.
+ * Sets up a challenge in a new lab: waits until the lab is healthy, writes data, and stages a task, which is a list of
+ * one or two troubles. If a task does no harm, the next one is tried.
+ *
+ * The result includes the *report*: the symptom that the learner is told.
+ *
+ * A trouble's warning can take half a minute to appear, so it is only awaited if the report or the next trouble depends
+ * on it. Otherwise the result includes `noticeBy`, the deadline for that warning.
  * @throws LabError 'step/timeout' | 'command/*' | 'cancelled'
  */
 export async function stageChallenge(
-  tested: RecipeUnderTest,
+  recipeUnderTest: RecipeUnderTest,
   lab: TestedLab,
   tasks: readonly ChallengeTask[],
 ): Promise<ChallengeSetUp> {
+  // Warnings alone do not make a new lab unusable.
   const describeProblem = () => explainUnhealthy({ ...lab.view, warnings: [] });
-  const isHealthy = await lab.waitUntil(timeoutsMs.notice * lab.timeoutFactor, () => describeProblem() === null);
+  const isHealthy = await lab.waitUntil(healthyTimeoutMs * lab.timeoutFactor, () => describeProblem() === null);
   if (!isHealthy) throw new LabError('step/timeout', `The new lab does not work: ${describeProblem()}.`);
-  const before = measureRedundancy(lab.view);
-  const client = new CanaryClient(tested, lab);
-  const [user, rows] = await Promise.all([SimulatedUser.create(lab), writeData(client)]);
+  const initialRedundancy = measureRedundancy(lab.view);
+  const client = new CanaryClient(recipeUnderTest, lab);
+  const [user, rowNumbers] = await Promise.all([SimulatedUser.create(lab), writeData(client)]);
   for (const task of tasks) {
     // Maps the roles by which troubles name their nodes, such as `leader`, to the nodes that have them now.
     const roles = new RoleAssignment(lab.view, client.roles);
@@ -50,7 +49,7 @@ export async function stageChallenge(
     for (const trouble of task) {
       const isLastTrouble = trouble === task.at(-1);
       const waitsForWarning = !isLastTrouble || !hasFixedReport(trouble);
-      const staged = await stageOne(client, user, roles, trouble, waitsForWarning);
+      const staged = await stageTrouble(client, user, roles, trouble, waitsForWarning);
       if (staged === null) break;
       stagedTroubles.unshift(staged); // The trouble that is staged last is repaired first.
     }
@@ -59,12 +58,12 @@ export async function stageChallenge(
     if (lastTrouble !== undefined && areAllStaged) {
       const secondTroubleNote = task.length > 1 ? ' Something else is wrong, too.' : '';
       return {
-        report: `${buildSymptomReport(lab.view, lastTrouble, roles, before)}${secondTroubleNote}`,
+        report: `${buildSymptomReport(lab.view, lastTrouble, roles, initialRedundancy)}${secondTroubleNote}`,
         series: client.drill,
-        rows,
-        before,
+        rows: rowNumbers,
+        before: initialRedundancy,
         troubles: stagedTroubles,
-        ...(hasFixedReport(lastTrouble) && { noticeBy: Date.now() + getNoticeTimeoutMs(client) }),
+        ...(hasFixedReport(lastTrouble) && { noticeBy: Date.now() + getWarningTimeoutMs(client) }),
       };
     }
     // This task has failed. A fallback can only be tried if the lab is still healthy.
@@ -79,22 +78,22 @@ export const createNoEffectError = (): LabError =>
     fix: 'Try another seed. The test of the recipe says what is wrong with a trouble.',
   });
 
-/** Writes one row from each node, and waits until all replicas have them. @returns their numbers */
+/** Writes one row from each node, and waits until all replicas have the last one. @returns the numbers of the rows */
 async function writeData(client: CanaryClient): Promise<readonly number[]> {
   const createFailure = () =>
     new LabError('command/failed', 'The data of the challenge could not be written.', {
       detail: client.lastFailure.join('\n'),
     });
   if ((await client.runUntilSuccess('prepare')) === null) throw createFailure();
-  const rows: number[] = [];
+  const rowNumbers: number[] = [];
   const writeOn = async (node: string) => {
-    const n = await client.write([node]);
-    if (n === null) throw createFailure();
-    rows.push(n);
+    const rowNumber = await client.write([node]);
+    if (rowNumber === null) throw createFailure();
+    rowNumbers.push(rowNumber);
   };
   await waitForAll(client.lab.members.map(writeOn));
-  if ((await client.findNodesMissingWrite(rows.at(-1) ?? 0)).length > 0) throw createFailure();
-  return rows;
+  if ((await client.findNodesMissingWrite(rowNumbers.at(-1) ?? 0)).length > 0) throw createFailure();
+  return rowNumbers;
 }
 
 /**
@@ -102,11 +101,14 @@ async function writeData(client: CanaryClient): Promise<readonly number[]> {
  */
 const hasFixedReport = ({ challenge, mayHeal }: Trouble): boolean => challenge?.report != null && mayHeal !== true;
 
-const getNoticeTimeoutMs = ({ lab, failoverMs }: CanaryClient): number =>
-  failoverMs + timeoutsMs.notice * lab.timeoutFactor;
+const getWarningTimeoutMs = ({ lab, failoverMs }: CanaryClient): number =>
+  failoverMs + warningTimeoutMs * lab.timeoutFactor;
 
-/** Stages one trouble, and returns its hints. Null if it has no effect in this lab, or no repair is known. */
-async function stageOne(
+/**
+ * Stages one trouble, and returns its hints for the learner. Returns null if it has no effect in this lab, or no repair
+ * is known.
+ */
+async function stageTrouble(
   client: CanaryClient,
   user: SimulatedUser,
   roles: RoleAssignment,
@@ -114,16 +116,18 @@ async function stageOne(
   waitsForWarning: boolean,
 ): Promise<StagedTrouble | null> {
   const { lab } = client;
-  const { says, mayHeal, stage: faultSteps } = trouble;
-  if (says === null) return null; // The trouble expects no warning, so it is harmless.
-  const isStaged = await new FaultStepRunner(user, roles, () => undefined).run(faultSteps);
+  const { says: expectedWarning, mayHeal, stage: faultSteps } = trouble;
+  const isHarmless = expectedWarning === null;
+  if (isHarmless) return null;
+  const faultRunner = new FaultStepRunner(user, roles, () => undefined);
+  const isStaged = await faultRunner.run(faultSteps);
   if (!isStaged) return null;
   const initialHints = buildInitialHints(lab.view, trouble, roles, user.recipe.actions);
   if (!waitsForWarning) return initialHints;
   const startedAt = Date.now();
-  const tryDiagnose = () => addHintsFromWarning(lab.view, trouble, initialHints, user.recipe.actions);
+  const findHintsIfWarned = () => addHintsFromWarning(lab.view, trouble, initialHints, user.recipe.actions);
   const hasHealed = () =>
-    mayHeal === true && lab.verdict.healthy && Date.now() - startedAt > timeoutsMs.harmless * lab.timeoutFactor;
-  await lab.waitUntil(getNoticeTimeoutMs(client), () => tryDiagnose() !== null || hasHealed());
-  return tryDiagnose();
+    mayHeal === true && lab.verdict.healthy && Date.now() - startedAt > harmlessAfterMs * lab.timeoutFactor;
+  await lab.waitUntil(getWarningTimeoutMs(client), () => findHintsIfWarned() !== null || hasHealed());
+  return findHintsIfWarned();
 }

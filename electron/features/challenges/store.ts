@@ -3,7 +3,7 @@ import type { ResultLines } from '../../lib/state/result-lines.ts';
 import type { ChallengeRecord, ChallengeSetUp } from './record.ts';
 import { isChallengeStarting } from './view.ts';
 
-type Playable = ChallengeRecord & { readonly setUp: ChallengeSetUp };
+type ReadyChallengeRecord = ChallengeRecord & { readonly setUp: ChallengeSetUp };
 
 /** The interval for checking whether the process that sets up a challenge still exists. */
 const livenessPollIntervalMs = 2000;
@@ -13,8 +13,8 @@ export class ChallengeStore {
   constructor(private readonly records: ResultLines<ChallengeRecord>) {}
 
   /**
-   * Calls back when the challenge of any lab may have changed. While one is being set up it also polls, since the death
-   * of its process changes no file.
+   * Calls `listener` when the challenge of any lab may have changed. While a challenge is being set up, it also polls,
+   * because no file changes if the process that sets it up dies.
    * @returns a function that unsubscribes
    */
   onChange(listener: () => void): () => void {
@@ -22,23 +22,26 @@ export class ChallengeStore {
     let pollTimer: NodeJS.Timeout | undefined;
     const schedulePoll = () => {
       clearTimeout(pollTimer);
-      if (records.list().some(isChallengeStarting)) pollTimer = setTimeout(poll, livenessPollIntervalMs).unref();
+      if (records.list().some(isChallengeStarting))
+        pollTimer = setTimeout(notifyAndReschedule, livenessPollIntervalMs).unref();
     };
-    const poll = () => {
+    const notifyAndReschedule = () => {
       schedulePoll();
       listener();
     };
-    const stop = records.onChange(poll);
+    const unsubscribe = records.onChange(notifyAndReschedule);
     schedulePoll();
     return () => {
       clearTimeout(pollTimer);
-      stop();
+      unsubscribe();
     };
   }
 
   /** Updates a challenge's record, unless it was replaced by a later challenge in a lab of the same name. */
   update({ lab, process }: ChallengeRecord, change: (stored: ChallengeRecord) => ChallengeRecord): Promise<void> {
-    return this.records.update(lab, (stored) => (stored.process.at === process.at ? change(stored) : stored));
+    // The timestamp of the process that set a challenge up identifies that challenge.
+    const isSameChallenge = (stored: ChallengeRecord) => stored.process.at === process.at;
+    return this.records.update(lab, (stored) => (isSameChallenge(stored) ? change(stored) : stored));
   }
 
   find(lab: string): ChallengeRecord | undefined {
@@ -57,8 +60,8 @@ export class ChallengeStore {
     throw new LabError('input/unknown', `There is no challenge in "${lab}".`, { field: 'lab', fix });
   }
 
-  /** Returns the record of a challenge whose trouble has been staged. @throws LabError 'input/*' | 'lab/busy' */
-  requireSetUp(lab: string): Playable {
+  /** Returns the record of a challenge whose set-up is complete. @throws LabError 'input/*' | 'lab/busy' */
+  requireSetUp(lab: string): ReadyChallengeRecord {
     const record = this.require(lab);
     if (record.setUp === null) throw createChallengeNotReadyError(record);
     return { ...record, setUp: record.setUp };

@@ -24,56 +24,60 @@ import { TrialDisks } from './faults/trial-disks.ts';
  */
 export async function planTrialCleanup(
   deps: RunsDeps,
-  plans: RunPlanner,
+  planner: RunPlanner,
   openTrials: OpenTrials,
-  name: string,
+  labName: string,
 ): Promise<RunPlan | null> {
-  const openTrial = await openTrials.find(name, () => deps.labs.find(name));
+  const openTrial = await openTrials.find(labName, () => deps.labs.find(labName));
   if (openTrial === null) return null;
-  // A recipe test in this process applies the remedies that its lab suggests, and `finish` can be one of them.
+  // A recipe test runs the remedies that its lab suggests, and `finish` can be one. It must not end the test itself.
   const isOwnRecipeTest = openTrial.record.kind === 'recipe-test' && openTrial.record.process?.pid === process.pid;
   if (openTrial.isRunning && isOwnRecipeTest) return null;
-  if (openTrial.isRunning) throw createTrialBusyError(name, openTrial);
+  if (openTrial.isRunning) throw createTrialBusyError(labName, openTrial);
   const { record } = openTrial;
-  const snapshots = await deps.engine.snapshots.list(name);
-  // If the lab has a snapshot that waits to be restored, that restore comes first, and it also ends the trial.
+  const snapshots = await deps.engine.snapshots.list(labName);
+  // A pending snapshot restore takes precedence, and ends the trial too.
   if (snapshots.some(needsSnapshotRestore)) return null;
   // A proof takes a snapshot before it begins. That snapshot is removed below, once the rollback has succeeded.
   const proofSnapshot = snapshots.find(isProofSnapshot);
   // An upgrade may have been interrupted after it removed a node's old container and before it created the new one.
-  await recreateMissingNodes(deps, name);
-  const lab = await readTrialLab(deps, name);
-  const clients = record.clients.filter((node) => lab.found.nodes.some((one) => one.node === node));
-  const trial = new Trial(deps, lab, { ...record, clients, process: thisProcess() }, openTrials);
+  await recreateMissingNodes(deps, labName);
+  const lab = await readTrialLab(deps, labName);
+  const hasContainer = (node: string) => lab.found.nodes.some((container) => container.node === node);
+  const clientNodes = record.clients.filter(hasContainer);
+  const trial = new Trial(deps, lab, { ...record, clients: clientNodes, process: thisProcess() }, openTrials);
   return buildTrialRunPlan(
     deps,
-    { kind: 'finish', lab: name, title: `End the ${record.kind} in ${name}` },
+    { kind: 'finish', lab: labName, title: `End the ${record.kind} in ${labName}` },
     {
       isRolledBack: () => trial.isRolledBack,
       conduct: async (stage) => {
         const force = false;
-        const actions = new TrialActions(stage, trial, (request) => plans.actionSteps(name, request), force);
-        const disks = new TrialDisks(stage, trial, (node) => planReplace(deps, plans, name, { node, force }));
+        const actions = new TrialActions(stage, trial, (request) => planner.actionSteps(labName, request), force);
+        const disks = new TrialDisks(stage, trial, (node) => planReplace(deps, planner, labName, { node, force }));
         const failover = new FailoverDriver(stage, trial, actions, disks);
         await runTrial(stage, trial, {
           schedule: () => Promise.resolve(),
-          undo: async (attempt) => {
-            const isSafeToEndFaults = await attempt('A node cannot come back', () => waitUntilSafeToEndFaults(trial));
-            return isSafeToEndFaults && failover.undo(attempt);
+          undo: async (attemptRollbackPart) => {
+            const isSafeToEndFaults = await attemptRollbackPart('A node cannot come back', () =>
+              waitUntilSafeToEndFaults(trial),
+            );
+            return isSafeToEndFaults && failover.undo(attemptRollbackPart);
           },
         });
-        // `cleanupFailures` lists the parts of the rollback that have failed.
+        // The rollback is the `undo` above, together with the removal of the test rows.
         const hasRollbackFailed = trial.cleanupFailures.length > 0;
         if (hasRollbackFailed) {
           const fix = `Restoring the snapshot ${proofSnapshot?.name} goes back to before the proof, and discards all later changes.`;
           throw new LabError(
             'engine/refused',
             trial.cleanupFailures.map(describeRollbackFailure).join(' '),
-            proofSnapshot && { fix },
+            proofSnapshot === undefined ? undefined : { fix },
           );
         }
+        const uninterruptible = { whole: true };
         if (proofSnapshot !== undefined)
-          await stage.run([removeProofSnapshotStep(deps.engine, proofSnapshot)], { whole: true });
+          await stage.run([removeProofSnapshotStep(deps.engine, proofSnapshot)], uninterruptible);
       },
     },
   );

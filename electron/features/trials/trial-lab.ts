@@ -36,41 +36,42 @@ export const findWrittenDatabase = (
   { databases }: Pick<LabView, 'databases'>,
 ): DatabaseView | undefined => databases.find(({ id }) => id === canary.database);
 
+/** A node without the database can still be listed among its replicas, with the kind `none`. */
+const holdsDatabase = ({ kind }: DatabaseView['replicas'][number]): boolean => kind !== 'none';
+
 /** Returns the nodes with a replica of the database that the test clients write to, sorted by name. */
 export const listReplicaNodes = (lab: Pick<TrialLab, 'canary' | 'view'>): readonly string[] =>
   (findWrittenDatabase(lab, lab.view)?.replicas ?? [])
-    .flatMap(({ node, kind }) => (kind === 'none' ? [] : [node]))
+    .filter(holdsDatabase)
+    .map(({ node }) => node)
     .toSorted();
 
-/**
- * Returns the nodes that are running and connected. A node that is down or disconnected at the start of a trial stays
- * so.
- */
+/** Returns the nodes that are running and connected. A trial does not start or reconnect the others. */
 export const listUsableNodes = ({ nodes }: Pick<LabView, 'nodes'>): readonly string[] =>
   nodes.filter(({ state, cut }) => state === 'running' && cut !== true).map(({ name }) => name);
 
 /** Returns the running, connected nodes whose database server responds. */
 export function listServingNodes(lab: Pick<TrialLab, 'canary' | 'view'>): readonly string[] {
   const replicas = findWrittenDatabase(lab, lab.view)?.replicas ?? [];
-  const serves = (node: string) => replicas.some((one) => one.node === node && one.kind !== 'none' && one.answers);
-  return listUsableNodes(lab.view).filter(serves);
+  const isServing = (node: string) =>
+    replicas.some((replica) => replica.node === node && holdsDatabase(replica) && replica.answers);
+  return listUsableNodes(lab.view).filter(isServing);
 }
 
 /**
  * Returns the database that the clients write to, after checking that the lab is fully deployed and has no split brain.
- * In a split brain, a failover could not be told from the state before it, and demoting a node would erase the writes
- * of one side.
+ * With two leaders, a trial could not detect a failover, and demoting either would erase its writes.
  * @throws LabError 'input/invalid'
  */
 export function requireUnsplitDatabase(lab: Pick<TrialLab, 'canary' | 'view'>): DatabaseView {
   const { view } = lab;
-  const refusal = (message: string, fix: string) => new LabError('input/invalid', message, { field: 'lab', fix });
+  const createRefusal = (message: string, fix: string) => new LabError('input/invalid', message, { field: 'lab', fix });
   const database = findWrittenDatabase(lab, view);
   if (view.state === 'incomplete' || database === undefined)
-    throw refusal(`${view.name} is only partly deployed.`, `\`quorate finish ${view.name}\``);
+    throw createRefusal(`${view.name} is only partly deployed.`, `\`quorate finish ${view.name}\``);
   const { state, leaders } = getTally(database);
   if (state !== 'split') return database;
-  throw refusal(
+  throw createRefusal(
     `${database.title} is split: ${formatList(leaders)} take writes.`,
     "End the split first. The lab's warning says how.",
   );
@@ -93,16 +94,17 @@ export function subscribeToLabViews(
   onGone: (error: LabError) => void,
 ): () => void {
   const maxTimeoutMs = 2 ** 31 - 1;
-  const stop = new AbortController();
-  const neverMet = (view: LabView) => {
+  const subscription = new AbortController();
+  const unmetForever = (view: LabView) => {
     onView(view);
+    // Only null would end the wait.
     return '';
   };
-  // An `unmet` function that never returns null makes this wait endless, so it serves as a subscription. The wait also
-  // ends if the engine stops responding, which needs no report because the clients notice that too.
-  labs.waitFor(lab, neverMet, { timeout: maxTimeoutMs, signal: stop.signal }).catch((error: unknown) => {
+  // A wait whose condition is never met serves as a subscription. It also ends if the engine stops responding, which
+  // needs no report because the test clients notice that too.
+  labs.waitFor(lab, unmetForever, { timeout: maxTimeoutMs, signal: subscription.signal }).catch((error: unknown) => {
     if (error instanceof LabError && error.code === 'input/unknown')
       onGone(new LabError('input/unknown', `${lab} was destroyed.`, { field: 'lab' }));
   });
-  return () => stop.abort();
+  return () => subscription.abort();
 }

@@ -10,7 +10,7 @@ import { coalesce } from './coalesce.ts';
 import type { RpcHandlers, TerminalSource } from './handlers.ts';
 
 export interface ServeOptions {
-  /** Called when a client has broken the protocol, before its connection is closed. */
+  /** Called before the connection of a client that has broken the protocol is closed. */
   readonly onRefused?: (reason: string) => void;
   /** Called when a handler has thrown something other than a LabError, which is a bug. */
   readonly onDefect?: (thrown: unknown, call: string) => void;
@@ -21,28 +21,30 @@ interface OpenRequest {
   readonly kind: 'call' | 'topic' | 'stream';
   /** Ends the request without sending anything. */
   readonly close: () => void;
+  /** Only for a stream. */
   readonly source?: TerminalSource;
 }
 
-const frameId = v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(0xffff_ffff));
+const requestIdSchema = v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(0xffff_ffff));
 
-const clientFrame = v.variant('t', [
-  v.strictObject({ t: v.literal('call'), id: frameId, name: v.string(), input: v.unknown() }),
-  v.strictObject({ t: v.literal('cancel'), id: frameId }),
-  v.strictObject({ t: v.literal('sub'), id: frameId, name: v.string(), input: v.unknown() }),
-  v.strictObject({ t: v.literal('unsub'), id: frameId }),
-  v.strictObject({ t: v.literal('stream'), id: frameId, terminalId: v.string() }),
-  v.strictObject({ t: v.literal('ack'), id: frameId, bytes: v.pipe(v.number(), v.integer(), v.minValue(0)) }),
+const clientFrameSchema = v.variant('t', [
+  v.strictObject({ t: v.literal('call'), id: requestIdSchema, name: v.string(), input: v.unknown() }),
+  v.strictObject({ t: v.literal('cancel'), id: requestIdSchema }),
+  v.strictObject({ t: v.literal('sub'), id: requestIdSchema, name: v.string(), input: v.unknown() }),
+  v.strictObject({ t: v.literal('unsub'), id: requestIdSchema }),
+  v.strictObject({ t: v.literal('stream'), id: requestIdSchema, terminalId: v.string() }),
+  v.strictObject({ t: v.literal('ack'), id: requestIdSchema, bytes: v.pipe(v.number(), v.integer(), v.minValue(0)) }),
 ]);
 
 /**
- * Serves the RPC protocol to one client until its transport closes. A client opens three kinds of request, each under
- * an ID of its choice:
+ * Serves the RPC protocol to one client until its transport closes. Text frames are JSON, with their type in `t`. A
+ * client opens three kinds of request, each under an ID of its choice:
  * - A call gets one response, unless the client sends `cancel`.
  * - A topic (`sub`) gets values until either side ends it.
  * - A stream carries the bytes of a terminal in binary frames. The client acknowledges (`ack`) what it has drawn.
- * When the transport closes, all requests are closed. The terminals' shells keep running, since the page may come back.
- * A frame that breaks the protocol closes the transport. An invalid input only gets the error `input/invalid`.
+ *
+ * When the transport closes, all requests are closed. The terminals' shells keep running, since the client may
+ * reconnect. A malformed frame closes the transport, whereas a request with an invalid input only fails.
  */
 export function serveClient(transport: Transport, handlers: RpcHandlers, options: ServeOptions = {}): void {
   const openRequests = new Map<number, OpenRequest>();
@@ -65,17 +67,17 @@ export function serveClient(transport: Transport, handlers: RpcHandlers, options
   const beginRequest = (id: number, kind: 'topic' | 'stream', start: () => Omit<OpenRequest, 'kind'>) => {
     openRequests.set(id, { kind, close: () => undefined });
     try {
-      const started = start();
-      if (openRequests.has(id)) openRequests.set(id, { kind, ...started });
-      else started.close();
+      const request = start();
+      if (openRequests.has(id)) openRequests.set(id, { kind, ...request });
+      else request.close();
     } catch (thrown) {
       endAndNotifyClient(id, reportAndConvertError(thrown, kind));
     }
   };
   const reportAndConvertError = (thrown: unknown, name: string): WireError => {
-    const wire = toWireError(thrown);
-    if (wire.code === 'internal') options.onDefect?.(thrown, name);
-    return wire;
+    const wireError = toWireError(thrown);
+    if (wireError.code === 'internal') options.onDefect?.(thrown, name);
+    return wireError;
   };
 
   const handleCall = async (id: number, name: string, input: unknown) => {
@@ -95,7 +97,7 @@ export function serveClient(transport: Transport, handlers: RpcHandlers, options
       if (!isTopic(name)) throw new LabError('input/unknown', `There is no topic "${name}".`);
       const throttledSender = coalesce<TopicValue<TopicName>>({
         send: (value) => send({ t: 'value', id, value }),
-        merge: (waiting, newer) => mergeTopicValues(name, waiting, newer),
+        merge: (unsent, newer) => mergeTopicValues(name, unsent, newer),
         buffered: () => transport.buffered(),
       });
       const unsubscribe = dispatchSubscription(handlers, name, input, throttledSender.push, (error) => {
@@ -118,7 +120,7 @@ export function serveClient(transport: Transport, handlers: RpcHandlers, options
       return { source, close: () => source.detach() };
     });
 
-  const receive = (frame: ClientFrame) => {
+  const receiveTextFrame = (frame: ClientFrame) => {
     const opensRequest = frame.t === 'call' || frame.t === 'sub' || frame.t === 'stream';
     if (opensRequest && openRequests.has(frame.id))
       throw new LabError('input/invalid', 'The id of the frame is already in use.');
@@ -129,19 +131,19 @@ export function serveClient(transport: Transport, handlers: RpcHandlers, options
     else {
       // `cancel` only ends a call, and `unsub` only a topic or a stream.
       const isOpenCall = openRequests.get(frame.id)?.kind === 'call';
-      const isMatch = frame.t === 'cancel' ? isOpenCall : !isOpenCall;
-      if (isMatch) closeRequest(frame.id);
+      const endsThisKind = frame.t === 'cancel' ? isOpenCall : !isOpenCall;
+      if (endsThisKind) closeRequest(frame.id);
     }
   };
-  const receiveBytes = (frame: Uint8Array) => {
+  const receiveBinaryFrame = (frame: Uint8Array) => {
     if (frame.length < binaryHeaderBytes) throw new LabError('input/invalid', 'The binary frame has no stream id.');
     openRequests.get(readStreamId(frame))?.source?.write(frame.subarray(binaryHeaderBytes));
   };
 
   transport.onFrame((frame: RpcFrame) => {
     try {
-      if (typeof frame === 'string') receive(readFrame(frame));
-      else receiveBytes(frame);
+      if (typeof frame === 'string') receiveTextFrame(parseTextFrame(frame));
+      else receiveBinaryFrame(frame);
     } catch (thrown) {
       options.onRefused?.(toWireError(thrown).message);
       transport.close();
@@ -169,7 +171,7 @@ async function dispatchCall(
   if (!isCall(name)) throw new LabError('input/unknown', `There is no call "${name}".`);
   // Schema and handler have the same name, so their types match. TypeScript cannot infer that for a union of names.
   const handler = handlers.calls[name] as (input: CallInput<CallName>, signal: AbortSignal) => Promise<unknown>;
-  return handler(readInput(callSchemas[name], input), signal);
+  return handler(validateInput(callSchemas[name], input), signal);
 }
 
 function dispatchSubscription(
@@ -184,20 +186,20 @@ function dispatchSubscription(
     push: (value: TopicValue<TopicName>) => void,
     end: (error: WireError | null) => void,
   ) => () => void;
-  return topic(readInput(topicSchemas[name], input), push, end);
+  return topic(validateInput(topicSchemas[name], input), push, end);
 }
 
 /**
- * Merges a topic's waiting value with a newer one. The newer one replaces it, except in topics of batches (logs,
- * events), of which nothing may be lost.
+ * Merges a topic's unsent value with a newer one. Batches of logs or events are joined, so that nothing is lost. In
+ * other topics, the newer value wins.
  */
 function mergeTopicValues(
   name: TopicName,
-  waiting: TopicValue<TopicName>,
+  unsent: TopicValue<TopicName>,
   newer: TopicValue<TopicName>,
 ): TopicValue<TopicName> {
-  if (name === 'logs') return joinLogs(waiting as TopicValue<'logs'>, newer as TopicValue<'logs'>);
-  return name === 'events' ? [...(waiting as TopicValue<'events'>), ...(newer as TopicValue<'events'>)] : newer;
+  if (name === 'logs') return joinLogs(unsent as TopicValue<'logs'>, newer as TopicValue<'logs'>);
+  return name === 'events' ? [...(unsent as TopicValue<'events'>), ...(newer as TopicValue<'events'>)] : newer;
 }
 
 /**
@@ -205,7 +207,7 @@ function mergeTopicValues(
  * @throws LabError 'input/invalid' with the reason. Quorate's own client never sends such frames, so the connection
  *   should be closed
  */
-function readFrame(text: string): ClientFrame {
+function parseTextFrame(text: string): ClientFrame {
   if (text.length > maxFrameBytes)
     throw new LabError('input/invalid', `The frame is larger than ${maxFrameBytes} bytes.`);
   let json: unknown;
@@ -214,7 +216,7 @@ function readFrame(text: string): ClientFrame {
   } catch (cause) {
     throw new LabError('input/invalid', 'The frame is not JSON.', { cause });
   }
-  const parsed = v.safeParse(clientFrame, json);
+  const parsed = v.safeParse(clientFrameSchema, json);
   if (!parsed.success) throw new LabError('input/invalid', `The frame is not valid: ${parsed.issues[0].message}.`);
   return parsed.output;
 }
@@ -223,7 +225,7 @@ function readFrame(text: string): ClientFrame {
  * Validates the input of a call or topic.
  * @throws LabError 'input/invalid' with the field, e.g. `nodes`, and the reason
  */
-function readInput<S extends v.GenericSchema>(schema: S, input: unknown): v.InferOutput<S> {
+function validateInput<S extends v.GenericSchema>(schema: S, input: unknown): v.InferOutput<S> {
   const parsed = v.safeParse(schema, input);
   if (parsed.success) return parsed.output;
   const issue = parsed.issues[0];
@@ -231,7 +233,7 @@ function readInput<S extends v.GenericSchema>(schema: S, input: unknown): v.Infe
   throw new LabError('input/invalid', describeIssue(issue, field), field === null ? {} : { field });
 }
 
-/** Returns a validation issue as a sentence: valibot's message, except for the two most common cases. */
+/** Returns a validation issue as a sentence. Unknown and missing fields get a clearer message than valibot's. */
 function describeIssue(issue: v.BaseIssue<unknown>, field: string | null): string {
   if (field === null) return `The input is not valid: ${issue.message}.`;
   if (issue.expected === 'never') return `"${field}" is not a known field.`;

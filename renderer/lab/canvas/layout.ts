@@ -20,22 +20,34 @@ export interface LayoutSurroundings {
   readonly busCount: number;
   /** Whether tunnels are drawn as arcs below the nodes. */
   readonly hasTunnelArcs: boolean;
-  /** The height of the lower layer when the nodes are tiles. The layer is only shown if it fits. */
+  /**
+   * The height of the lower layer (OVN's logical network, or the product's objects) when the nodes are tiles. That
+   * layer is only shown if it fits.
+   */
   readonly lowerLayerHeightForTiles?: number;
 }
-const oneBus: LayoutSurroundings = { busCount: 1, hasTunnelArcs: true };
+const defaultSurroundings: LayoutSurroundings = { busCount: 1, hasTunnelArcs: true };
 
-/** How replication links are routed past the nodes. Distances are in world units. */
+/** Whether a form is a card, full-size or small. */
+const isCardForm = (form: NodeForm): boolean => form === 'card' || form === 'small';
+
+/**
+ * Whether nodes still have this form at a zoom. Text does not shrink with the zoom, so zooming out switches to a less
+ * detailed form.
+ */
+const keepsFormAtZoom = (form: NodeForm, zoom: number): boolean => chooseNodeForm(formPitch[form], zoom) === form;
+
+/** How the replication arrows are routed past the nodes. Distances are in world units. */
 export interface LinkRouting {
-  /** `tree`: each source is left of its replicas. `row`: the links run above the nodes. */
+  /** `tree`: each server is left of those that replicate from it. `row`: the arrows run above the nodes. */
   readonly shape: 'tree' | 'row';
-  /** The gap between a row and the labels of its links. */
+  /** The gap between a row and the labels of its arrows. */
   readonly labelClearance: number;
-  /** How far the networks are raised to make room for the links. */
+  /** How far the buses are raised to make room for the arrows. */
   readonly busLift: number;
-  /** The horizontal offset from a node's centre at which its links start. */
+  /** The horizontal offset from a node's centre at which its arrows start. */
   readonly linkOffsetX: number;
-  /** The horizontal offset from a node's centre at which its line to the first network starts. */
+  /** The horizontal offset from a node's centre at which its line to the first bus starts. */
   readonly busLineOffsetX: number;
 }
 
@@ -48,19 +60,17 @@ export interface PartitionZone {
   /** The index of the zone's side, or null for the nodes between the sides. */
   readonly side: number | null;
   readonly nodes: readonly string[];
-  /** The height of the footer that says what a client can do there. */
+  /** The height of the footer, which says what a client can do in this zone. */
   readonly footer: number;
 }
 
 /**
- * The default arrangement of the nodes in the Cluster view, in world units. Nodes are drawn in one of four forms: a
- * card, a small card, a tile (icon and name) or a cell (icon only). Above the nodes, each network is a horizontal line,
- * called a bus. Below the nodes are the arcs of tunnels, and then the lower layer: OVN's logical network or the
- * product's objects. `formBox` gives the size of a node in each form, and `formPitch` the distance between the centres
- * of neighbours.
+ * The default arrangement of the nodes in the Cluster view, in world units. From top to bottom, it has the buses, the
+ * nodes, the arcs of tunnels and the lower layer. A node is drawn in one of four forms: a card, a small card, a tile or
+ * a cell.
  */
 export interface CanvasLayout {
-  /** The zones of a partition. Absent in other layouts, including the ring. */
+  /** The zones of a partition. Absent unless the nodes are grouped by their side of a partition. */
   readonly zones?: readonly PartitionZone[];
   /** The node form that the spacing was chosen for. */
   readonly baseForm: NodeForm;
@@ -70,7 +80,7 @@ export interface CanvasLayout {
   readonly pitch: BoxSize;
   /** The part of the pitch that a node may fill. */
   readonly spacePerNode: BoxSize;
-  /** The routing of replication links. Absent if none are drawn. */
+  /** Absent if no replication arrows are drawn. */
   readonly linkRouting?: LinkRouting;
   /** Whether there are tunnels below the nodes. */
   readonly hasTunnelArcs: boolean;
@@ -84,17 +94,14 @@ export interface CanvasLayout {
   readonly bounds: { readonly x: number; readonly y: number; readonly width: number; readonly height: number };
 }
 
-/**
- * Margins in world units. `above`: above the nodes, for the first bus and its label. `bus`: for each further bus.
- * `below`: below the nodes, if there is no lower layer. `belowLogical`: below the lower layer.
- */
+/** Margins in world units. */
 export const margin = { above: 68, bus: 28, below: 24, belowLogical: 8 };
 
 /**
  * Returns the space at both sides for the trunk, the vertical line that connects the buses of several rows, in world
  * units.
  */
-const getTrunkWidth = (rows: number): number => (rows > 1 ? 12 : 0);
+const getTrunkWidth = (rowCount: number): number => (rowCount > 1 ? 12 : 0);
 
 /**
  * Returns the distance from the centre of a row to a bus above it. Between rows, buses are closer to each other. `bus`
@@ -107,73 +114,75 @@ export function getBusOffset(form: NodeForm, bus = 0, row = 0): number {
 }
 
 /**
- * Arranges the nodes in rows, in the given order, with as much detail as the screen allows.
- * It first tries cards in one row, then cards in two rows, then small cards in one row. One row is preferred, because
- * tunnels can then connect neighbours. If none of these fits, it takes the most detailed form that fits in any number
- * of rows.
+ * Arranges the nodes in rows, in the given order, with as much detail as the screen allows. It tries, in this order:
+ * 1. Cards in one row. One row is preferred, because tunnels can then connect neighbours.
+ * 2. Cards in two rows.
+ * 3. Small cards in one row.
+ * 4. The most detailed form that fits in any number of rows.
  * @param lowerLayerHeight in world units, without the arcs
  */
 export function layoutNodes(
-  names: readonly string[],
+  nodeNames: readonly string[],
   screen: BoxSize,
   lowerLayerHeight = 0,
-  surroundings: LayoutSurroundings = oneBus,
+  surroundings: LayoutSurroundings = defaultSurroundings,
 ): CanvasLayout {
   const above = margin.above + Math.max(0, surroundings.busCount - 1) * margin.bus;
-  const allowedForms = listAllowedForms(names.length);
-  for (const form of allowedForms.filter((one) => one === 'card' || one === 'small')) {
+  const allowedForms = listAllowedForms(nodeNames.length);
+  for (const form of allowedForms.filter(isCardForm)) {
     const reserved: ReservedSpace = { above, below: lowerLayerHeight, hasTunnelArcs: surroundings.hasTunnelArcs };
-    const oneRowZoom = getFitZoom(measureGrid(names.length, form, names.length, reserved), screen);
-    // Text does not shrink with the zoom, so a smaller zoom selects a less detailed form. A form fits if it is still
-    // the one selected at the zoom that shows the whole grid.
-    const fitsInOneRow = chooseNodeForm(formPitch[form], oneRowZoom) === form;
-    if (fitsInOneRow) return buildGridLayout(names, form, Math.max(1, names.length), reserved);
+    const oneRowZoom = getFitZoom(measureGrid(nodeNames.length, form, nodeNames.length, reserved), screen);
+    const fitsInOneRow = keepsFormAtZoom(form, oneRowZoom);
+    if (fitsInOneRow) return buildGridLayout(nodeNames, form, Math.max(1, nodeNames.length), reserved);
     // Two rows are only worth it for more than three nodes, and only if the nodes can then remain full cards.
-    if (form !== 'card' || names.length <= 3) continue;
-    const columns = Math.ceil(names.length / 2);
+    if (form !== 'card' || nodeNames.length <= 3) continue;
+    const columns = Math.ceil(nodeNames.length / 2);
     const minTwoRowZoom = 0.9;
-    const twoRowZoom = getFitZoom(measureGrid(names.length, form, columns, reserved), screen);
-    if (twoRowZoom >= minTwoRowZoom) return buildGridLayout(names, form, columns, reserved);
+    const twoRowZoom = getFitZoom(measureGrid(nodeNames.length, form, columns, reserved), screen);
+    if (twoRowZoom >= minTwoRowZoom) return buildGridLayout(nodeNames, form, columns, reserved);
   }
   for (const form of allowedForms) {
     for (const height of listLowerLayerHeights(form, lowerLayerHeight, surroundings.lowerLayerHeightForTiles ?? 0)) {
       const reserved: ReservedSpace = { above, below: height, hasTunnelArcs: surroundings.hasTunnelArcs };
-      const best = findBestColumns(names.length, form, screen, reserved);
-      const fits = chooseNodeForm(formPitch[form], Math.min(1, best.zoom)) === form;
-      const isLastResort = height === 0 && form === allowedForms.at(-1);
-      if (fits || isLastResort) return buildGridLayout(names, form, best.columns, reserved);
+      const best = findBestColumns(nodeNames.length, form, screen, reserved);
+      const fits = keepsFormAtZoom(form, Math.min(1, best.zoom));
+      const hasLowerLayer = height !== 0;
+      const isLastResort = !hasLowerLayer && form === allowedForms.at(-1);
+      if (fits || isLastResort) return buildGridLayout(nodeNames, form, best.columns, reserved);
     }
   }
-  return buildGridLayout(names, 'cell', 1, { above, below: 0, hasTunnelArcs: surroundings.hasTunnelArcs });
+  return buildGridLayout(nodeNames, 'cell', 1, { above, below: 0, hasTunnelArcs: surroundings.hasTunnelArcs });
 }
 
 /**
  * Lists the heights to try for the lower layer. Cards always keep that layer, tiles keep it if it fits, and cells never
  * have it.
  */
-function listLowerLayerHeights(form: NodeForm, below: number, belowTiles: number): readonly number[] {
-  if (form === 'card' || form === 'small') return [below];
-  return form === 'tile' && belowTiles > 0 ? [belowTiles, 0] : [0];
+function listLowerLayerHeights(form: NodeForm, heightForCards: number, heightForTiles: number): readonly number[] {
+  const noLayer = 0;
+  if (isCardForm(form)) return [heightForCards];
+  return form === 'tile' && heightForTiles > 0 ? [heightForTiles, noLayer] : [noLayer];
 }
 
-/** The heights reserved above and below the nodes, and whether tunnel arcs need room too. */
+/** The space that a grid leaves above and below its nodes. */
 interface ReservedSpace {
   readonly above: number;
+  /** 0 if there is no lower layer. */
   readonly below: number;
   readonly hasTunnelArcs: boolean;
 }
 
 /** Returns the size of a grid of `count` nodes in world units, including the space around it. */
 function measureGrid(
-  count: number,
+  nodeCount: number,
   form: NodeForm,
   columns: number,
   { above, below, hasTunnelArcs }: ReservedSpace,
 ): BoxSize {
-  const rows = Math.max(1, Math.ceil(count / columns));
+  const rows = Math.max(1, Math.ceil(nodeCount / columns));
   const pitch = formPitch[form];
   const box = formBox[form];
-  const arcHeight = hasTunnelArcs ? getRowArcHeight(form, Math.min(columns, count)) : 0;
+  const arcHeight = hasTunnelArcs ? getRowArcHeight(form, Math.min(columns, nodeCount)) : 0;
   const heightBelowNodes = below === 0 ? margin.below : arcHeight + below + margin.belowLogical;
   return {
     width: (columns - 1) * pitch.width + box.width + 2 * (sideMargin + getTrunkWidth(rows)),
@@ -186,16 +195,16 @@ const getFitZoom = (size: BoxSize, screen: BoxSize): number =>
 
 /** Finds the number of columns that allows the largest zoom. On a tie, the fewest rows win. */
 function findBestColumns(
-  count: number,
+  nodeCount: number,
   form: NodeForm,
   screen: BoxSize,
   reserved: ReservedSpace,
 ): { columns: number; zoom: number } {
   let best = { columns: 1, zoom: 0, rows: Infinity };
-  for (let columns = 1; columns <= Math.max(1, count); columns += 1) {
-    const size = measureGrid(count, form, columns, reserved);
+  for (let columns = 1; columns <= Math.max(1, nodeCount); columns += 1) {
+    const size = measureGrid(nodeCount, form, columns, reserved);
     const zoom = getFitZoom(size, screen);
-    const rows = Math.ceil(count / columns);
+    const rows = Math.ceil(nodeCount / columns);
     const roundingTolerance = 1e-6;
     const isLarger = zoom > best.zoom + roundingTolerance;
     const winsTie = zoom > best.zoom - roundingTolerance && rows < best.rows;
@@ -206,18 +215,18 @@ function findBestColumns(
 
 /** Places the nodes row by row. The centre of the first node is the origin. */
 function buildGridLayout(
-  names: readonly string[],
+  nodeNames: readonly string[],
   form: NodeForm,
   columns: number,
   reserved: ReservedSpace,
 ): CanvasLayout {
   const pitch = formPitch[form];
-  const size = measureGrid(names.length, form, columns, reserved);
+  const size = measureGrid(nodeNames.length, form, columns, reserved);
   const positions = new Map<string, WorldPoint>();
-  names.forEach((name, index) => {
+  nodeNames.forEach((name, index) => {
     positions.set(name, { x: (index % columns) * pitch.width, y: Math.floor(index / columns) * pitch.height });
   });
-  const rows = Array.from({ length: Math.ceil(names.length / columns) }, (_, row) => row * pitch.height);
+  const rows = Array.from({ length: Math.ceil(nodeNames.length / columns) }, (_, row) => row * pitch.height);
   const box = formBox[form];
   return {
     baseForm: form,
@@ -225,7 +234,7 @@ function buildGridLayout(
     pitch,
     spacePerNode: pitch,
     hasTunnelArcs: reserved.hasTunnelArcs,
-    hasLowerLayer: form === 'card' || form === 'small' || reserved.below > 0,
+    hasLowerLayer: isCardForm(form) || reserved.below > 0,
     columns,
     rows,
     positions,
@@ -245,12 +254,14 @@ export function applyCustomPositions(
   layout: CanvasLayout,
   customPositions: Readonly<Record<string, WorldPoint>>,
 ): ReadonlyMap<string, WorldPoint> {
-  return new Map([...layout.positions].map(([name, at]) => [name, customPositions[name] ?? at]));
+  return new Map(
+    [...layout.positions].map(([name, defaultPosition]) => [name, customPositions[name] ?? defaultPosition]),
+  );
 }
 
 /**
- * Returns the distance from the row to an arc that spans `span` columns, in world units. Longer arcs are lower, so that
- * they do not touch.
+ * Returns how far below its row a tunnel's arc runs, in world units. Longer arcs run lower, so that they do not touch.
+ * @param span the distance between the arc's two nodes, in columns
  */
 export function getArcDepth(form: NodeForm, span: number): number {
   const baseDepth = form === 'card' ? 36 : 26;

@@ -12,9 +12,11 @@ import { hasGpu } from './gpu.ts';
 import { isUserInput } from './user-input.ts';
 
 /**
- * The state of a shell session. `opening`: the shell has been requested. `away`: disconnected from the backend, and
- * reconnecting automatically. `failed`: the request failed. The backend reports the other states: `open`, `closed`, and
- * `waiting` while the node is not running.
+ * The state of a shell session:
+ * - `opening`: the shell has been requested.
+ * - `failed`: that request has failed.
+ * - `away`: disconnected from the backend, and reconnecting automatically.
+ * - `open`, `closed`, or `waiting` for the node to run: as the backend reports it.
  */
 export type ShellSessionState = 'opening' | TerminalInfo['state'] | 'away' | 'failed';
 
@@ -37,7 +39,7 @@ export const highlightLimit = 1000;
 
 /**
  * One shell in the dock: its xterm terminal and its stream to the backend. It exists as long as its tab, whether shown
- * or not. After a page reload, a session with the same key reconnects to the same shell.
+ * or not. `key` identifies the shell, so that a new session reconnects to it after a page reload.
  */
 export class ShellSession {
   readonly terminal: Terminal;
@@ -47,17 +49,17 @@ export class ShellSession {
   #error = $state.raw<WireError | null>(null);
   #title = $state('');
   #hasUnseenOutput = $state(false);
-  #isShown = false;
+  #isVisible = false;
   #info: TerminalInfo | null = null;
   #stream: TerminalStream | null = null;
-  #unwatch: () => void = () => undefined;
+  #unsubscribeFromInfo: () => void = () => undefined;
   #isMounted = false;
   #hasReplayedScreen = false;
-  #wantsFocus = false;
+  #shouldFocusOnMount = false;
   #isDisposed = false;
   #queuedInput: string[] = [];
   #pendingCommand: { readonly text: string; readonly until: number } | null = null;
-  #webgl: { dispose(): void } | null = null;
+  #webglAddon: { dispose(): void } | null = null;
 
   constructor(
     private readonly client: BackendClient,
@@ -84,7 +86,11 @@ export class ShellSession {
     this.terminal.loadAddon(new Unicode11Addon());
     this.terminal.unicode.activeVersion = '11';
     this.terminal.loadAddon(new WebLinksAddon((_event, uri) => callbacks.onLink(uri)));
-    this.terminal.attachCustomKeyEventHandler((event) => event.type !== 'keydown' || !callbacks.onKey(event));
+    this.terminal.attachCustomKeyEventHandler((event) => {
+      const wasHandledByPage = event.type === 'keydown' && callbacks.onKey(event);
+      // Returning true lets xterm process the key.
+      return !wasHandledByPage;
+    });
     this.terminal.onData((data) => (isUserInput(data) ? callbacks.onTyped(this, data) : this.write(data)));
     this.terminal.onBinary((data) => this.#stream?.write(Uint8Array.from(data, (char) => char.charCodeAt(0))));
     this.terminal.onResize(({ cols, rows }) => this.#resize(cols, rows));
@@ -110,28 +116,29 @@ export class ShellSession {
 
   /** Adds the terminal to the page. */
   mount(container: HTMLElement): void {
-    // The dock is recreated when the user returns from Results, so move the existing terminal into it.
-    if (this.terminal.element?.isConnected === false) container.append(this.terminal.element);
+    // The dock is recreated when the user returns from another page, so move the existing terminal into the new one.
+    const { element } = this.terminal;
+    if (element?.isConnected === false) container.append(element);
     if (this.#isMounted) return;
     this.#isMounted = true;
     this.terminal.open(container);
     this.fit();
-    if (this.#wantsFocus) this.terminal.focus();
+    if (this.#shouldFocusOnMount) this.terminal.focus();
     void this.connect();
   }
 
   /** Focuses the terminal, as soon as it is on the page. */
   focus(): void {
-    this.#wantsFocus = !this.#isMounted;
+    this.#shouldFocusOnMount = !this.#isMounted;
     if (this.#isMounted) this.terminal.focus();
   }
 
   /** Records whether the terminal is visible. Only a visible terminal holds a WebGL context. */
-  show(shown: boolean): void {
-    this.#isShown = shown;
-    if (shown) this.#hasUnseenOutput = false;
-    if (!shown) this.#releaseGpu();
-    else if (this.#isMounted) void this.#useGpu();
+  show(isVisible: boolean): void {
+    this.#isVisible = isVisible;
+    if (isVisible) this.#hasUnseenOutput = false;
+    if (!isVisible) this.#disableWebgl();
+    else if (this.#isMounted) void this.#enableWebgl();
   }
 
   /** Adapts the terminal to the size of its element. */
@@ -151,8 +158,8 @@ export class ShellSession {
       const { lab, node, key } = this;
       const info = await this.client.call('terminal.open', { lab, node, key, cols, rows });
       if (this.#isDisposed) return;
-      this.#unwatch();
-      this.#unwatch = this.client.subscribe(
+      this.#unsubscribeFromInfo();
+      this.#unsubscribeFromInfo = this.client.subscribe(
         'terminal',
         { terminalId: info.terminalId },
         (updatedInfo) => this.#applyInfo(updatedInfo),
@@ -187,7 +194,8 @@ export class ShellSession {
    */
   #handleSubscriptionEnd(error: WireError | null): void {
     if (this.#isDisposed || this.#state === 'closed') return;
-    if (error?.code === 'input/unknown') void this.connect();
+    const isUnknownToBackend = error?.code === 'input/unknown';
+    if (isUnknownToBackend) void this.connect();
     else this.#state = 'closed';
   }
 
@@ -198,21 +206,21 @@ export class ShellSession {
     this.#hasReplayedScreen = false;
     this.#stream = this.client.stream(
       terminalId,
-      (bytes) => this.#writeOutput(bytes),
+      (bytes) => this.#showOutput(bytes),
       (error) => {
         this.#stream = null;
         if (this.#isDisposed) return;
-        // `door/closed` means that the connection to the backend was lost.
-        if (error?.code === 'door/closed') this.#state = 'away';
+        const isBackendDisconnected = error?.code === 'door/closed';
+        if (isBackendDisconnected) this.#state = 'away';
         else if (error === null) this.#state = 'closed';
       },
     );
     for (const text of this.#queuedInput.splice(0)) this.write(text);
   }
 
-  #writeOutput(bytes: Uint8Array): void {
+  #showOutput(bytes: Uint8Array): void {
     // The first chunk is the replayed screen, so it does not count as unseen output.
-    if (!this.#isShown && this.#hasReplayedScreen && !this.#hasUnseenOutput) this.#hasUnseenOutput = true;
+    if (!this.#isVisible && this.#hasReplayedScreen && !this.#hasUnseenOutput) this.#hasUnseenOutput = true;
     this.#hasReplayedScreen = true;
     const stream = this.#stream;
     this.terminal.write(bytes, () => stream?.ack(bytes.byteLength));
@@ -227,7 +235,10 @@ export class ShellSession {
     this.#stream.write(new TextEncoder().encode(text));
   }
 
-  /** Like `write`, for a command that a button types. It also waits for the shell of a node that has just started. */
+  /**
+   * Like `sendInput`, but if the node is not running yet, it waits for the node's shell to open. For commands that a
+   * button types.
+   */
   type(text: string): void {
     if (this.#state === 'waiting') this.#pendingCommand = { text, until: Date.now() + shellReopenTimeoutMs };
     else this.write(text);
@@ -241,29 +252,29 @@ export class ShellSession {
   }
 
   /** Switches to xterm's WebGL renderer, unless the terminal is hidden or disposed while the renderer loads. */
-  async #useGpu(): Promise<void> {
-    if (this.#webgl !== null || !hasGpu()) return;
+  async #enableWebgl(): Promise<void> {
+    if (this.#webglAddon !== null || !hasGpu()) return;
     const { WebglAddon } = await import('@xterm/addon-webgl');
-    if (this.#isDisposed || !this.#isShown || this.#webgl !== null) return;
+    if (this.#isDisposed || !this.#isVisible || this.#webglAddon !== null) return;
     const addon = new WebglAddon();
-    addon.onContextLoss(() => this.#releaseGpu());
+    addon.onContextLoss(() => this.#disableWebgl());
     this.terminal.loadAddon(addon);
-    this.#webgl = addon;
+    this.#webglAddon = addon;
     this.fit();
   }
 
-  #releaseGpu(): void {
-    this.#webgl?.dispose();
-    this.#webgl = null;
+  #disableWebgl(): void {
+    this.#webglAddon?.dispose();
+    this.#webglAddon = null;
   }
 
   /** Removes the terminal from the page. The shell keeps running in its node. */
   dispose(): void {
     this.#isDisposed = true;
-    this.#unwatch();
+    this.#unsubscribeFromInfo();
     this.#stream?.detach();
     this.#stream = null;
-    this.#releaseGpu();
+    this.#disableWebgl();
     this.terminal.dispose();
   }
 }

@@ -12,12 +12,12 @@ const optionsSchema = v.object({
   screenReaderMode: v.optional(v.boolean(), false),
 });
 
-/** The user's settings for the terminals of all labs. The keys are those of xterm's options. */
+/** The user's options for the terminals of all labs. The keys are those of xterm. */
 export type TerminalChoices = v.InferOutput<typeof optionsSchema>;
 
-/** Holds the user's terminal settings, and stores them in the browser. */
+/** Holds the user's terminal options, and stores them in the browser. */
 export class TerminalOptions {
-  #chosen = $state.raw<TerminalChoices>(v.parse(optionsSchema, {}));
+  #values = $state.raw<TerminalChoices>(v.parse(optionsSchema, {}));
 
   constructor(
     private readonly storage: Storage,
@@ -25,28 +25,28 @@ export class TerminalOptions {
     private readonly platform: string,
   ) {
     try {
-      this.#chosen = v.parse(optionsSchema, JSON.parse(storage.getItem(storageKey) ?? '{}'));
+      this.#values = v.parse(optionsSchema, JSON.parse(storage.getItem(storageKey) ?? '{}'));
     } catch {
       // The stored value is unreadable, so keep the defaults.
     }
   }
 
-  /** The current settings. Reactive. */
+  /** The current value of each option. Reactive. */
   get chosen(): TerminalChoices {
-    return this.#chosen;
+    return this.#values;
   }
 
-  /** The settings that are offered on this platform. */
+  /** The options that are offered on this platform. */
   get offered(): readonly (keyof TerminalChoices)[] {
     return this.platform.startsWith('Mac') ? ['screenReaderMode', 'macOptionIsMeta'] : ['screenReaderMode'];
   }
 
   toggle(option: keyof TerminalChoices): void {
-    this.#chosen = { ...this.#chosen, [option]: !this.#chosen[option] };
+    this.#values = { ...this.#values, [option]: !this.#values[option] };
     try {
-      this.storage.setItem(storageKey, JSON.stringify(this.#chosen));
+      this.storage.setItem(storageKey, JSON.stringify(this.#values));
     } catch {
-      // The browser does not allow storage, so the setting lasts only until the page is closed.
+      // The browser does not allow storage, so the change lasts only until the page is closed.
     }
   }
 }

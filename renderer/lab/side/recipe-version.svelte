@@ -53,7 +53,7 @@
 <Section
   title={words.title}
   note={changeNote === undefined ? shortHash(hash) : words.changed}
-  folded={changeNote === undefined && !(isUsersOwn && test?.passed === false)}
+  startsCollapsed={changeNote === undefined && !(isUsersOwn && test?.passed === false)}
 >
   <div class="parts">
     {#if changeNote !== undefined}<p class="t12"><RichText text={changeNote} /></p>{/if}

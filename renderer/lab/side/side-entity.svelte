@@ -47,13 +47,13 @@
 </script>
 
 <PanelHead title={entity.name} note={entity.kind} onClose={() => lab.deselect()} />
-<Section title={words.details} old={lastKnown !== null}>
+<Section title={words.details} isStale={lastKnown !== null}>
   {#snippet note()}
     {#if lastKnown !== null}{lastKnown}{:else}{entities.source}<Age at={entities.observedAt} dot late={60_000} />{/if}
   {/snippet}
   <Facts {facts} />
 </Section>
-<Section title={labWords.side.nodes} old={lastKnown !== null}>
+<Section title={labWords.side.nodes} isStale={lastKnown !== null}>
   <Rows rows={nodeRows} onSelect={(name) => lab.selectNode(name)} />
   {#if nodeRows.length === 0}<p class="sub">{words.onNone}</p>{/if}
 </Section>

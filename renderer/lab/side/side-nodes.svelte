@@ -26,7 +26,7 @@
   const isLive = $derived(lab.past.shownTime === null);
 </script>
 
-<PanelHead title={words.selected(lab.nodes.length)} close={words.clear} onClose={() => lab.deselect()}>
+<PanelHead title={words.selected(lab.nodes.length)} closeLabel={words.clear} onClose={() => lab.deselect()}>
   <ul>
     {#each lab.nodes as name (name)}<li><button onclick={() => lab.selectNode(name)}>{name}</button></li>{/each}
   </ul>

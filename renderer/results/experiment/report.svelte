@@ -28,7 +28,7 @@
     count={listExperimentFindings(view).length + view.left.length}
     open={view.left.length > 0}
   >
-    <Findings {view} />
+    <Findings experiment={view} />
   </Fold>
   <Fold title={words.clients} count={view.clients.length}>
     <FigureTable name={words.clients} rows={clientTable(view)} />

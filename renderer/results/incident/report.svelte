@@ -15,27 +15,27 @@
   let { incident }: Props = $props();
 
   const words = resultWords.incident;
-  const lines = $derived(
-    incident.headlines.map(({ text, ground, ms }) => ({
-      mark: ground === 'none' ? null : ground,
+  const headlineRows = $derived(
+    incident.headlines.map(({ text, ground: severity, ms: durationMs }) => ({
+      mark: severity === 'none' ? null : severity,
       text,
-      time: formatObservedDuration(ms),
+      time: formatObservedDuration(durationMs),
     })),
   );
 </script>
 
 <Part title={words.happened}>
   <ol>
-    {#each incident.faults as { happened, at, quote } (happened)}
+    {#each incident.faults as { happened: description, at, quote } (description)}
       <li>
         <time class="dim">{formatTimeOfDay(at)}</time>
-        <span><Unbroken text={happened} /></span>
+        <span><Unbroken text={description} /></span>
         {#if quote !== null}<code class="sub"><Unbroken text={quote} /></code>{/if}
       </li>
     {/each}
   </ol>
 </Part>
-<MarkedList title={words.headlines} {lines} />
+<MarkedList title={words.headlines} lines={headlineRows} />
 
 <style>
   li {

@@ -18,13 +18,16 @@ export interface ManualSection {
   readonly heading: string;
   readonly anchor: string;
   /**
-   * The inline code in the first cells of the section's table rows, e.g. settings and warning codes, separated by
-   * spaces. The palette searches it.
+   * Terms for the command palette's search, separated by spaces: the inline code in the first column of the section's
+   * tables, e.g. settings and warning codes.
    */
   readonly keys: string;
 }
 
-/** A group in a table of contents: a row whose first cell is bold, with the rows below it whose first cell is empty. */
+/**
+ * A group in a table of contents. In the Markdown, it starts at a table row whose first cell is bold, and continues
+ * while the first cell is empty.
+ */
 export interface ManualContentsGroup {
   readonly title: string;
   /** The group's links as written in the Markdown, in their order. */
@@ -38,19 +41,19 @@ export interface BuiltManualPage {
   /** The groups of the page's table of contents, if it has one. */
   readonly listed: readonly ManualContentsGroup[];
   readonly sections: readonly ManualSection[];
-  /** The page's content, a list of {@link ManualPiece}, as JSON, which is not parsed until the page is opened. */
+  /** The page's list of {@link ManualPiece}, as JSON. It is not parsed until the page is opened. */
   readonly json: string;
 }
 
 /**
  * Resolves a link to the file and heading that it leads to. Returns null for a link to the web.
- * @param from the path of the page with the link, relative to the root of the project
+ * @param pagePath the path of the page with the link, relative to the root of the project
  */
 export function resolveManualLink(
   url: string,
-  from: string,
+  pagePath: string,
 ): { readonly path: string; readonly anchor: string } | null {
   if (URL.canParse(url)) return null;
-  const { pathname, hash } = new URL(url, `file:///${from}`);
+  const { pathname, hash } = new URL(url, `file:///${pagePath}`);
   return { path: pathname.slice(1), anchor: decodeURIComponent(hash.slice(1)) };
 }

@@ -8,21 +8,24 @@ import { acceptLosses } from './accept.ts';
 /**
  * Guards the removal of a node against losing entities that only this node stores, e.g. LXD instances. The check uses
  * the lab's view and runs no command, so it can refuse before a run begins.
- * @param kinds the kinds of entities that exist only on their node
- * @param instead a sentence that says how to avoid the loss
- * @returns a step that reports what is lost, if anything is
+ * @param nodeLocalKinds the kinds of entities that exist only on their node
+ * @param advice a sentence that says how to avoid the loss
+ * @returns a step that reports what is lost, or no steps if nothing is
  * @throws LabError 'input/invalid' if something is lost without consent
  */
 export function guardNodeLocalEntities(
   { view, node }: { readonly view: LabView | null; readonly node: string },
-  kinds: readonly string[],
+  nodeLocalKinds: readonly string[],
   consent: LossConsent,
-  instead: string,
+  advice: string,
 ): readonly Step[] {
-  const descriptions = kinds.flatMap((kind) => {
-    const entities = view?.entities?.entities ?? [];
-    const names = entities
-      .filter((entity) => entity.kind === kind && entity.on.some((location) => location.node === node))
+  const labEntities = view?.entities?.entities ?? [];
+  const descriptions = nodeLocalKinds.flatMap((kind) => {
+    const names = labEntities
+      .filter(
+        ({ kind: entityKind, on: locations }) =>
+          entityKind === kind && locations.some((location) => location.node === node),
+      )
       .map(({ name }) => name);
     return names.length === 0
       ? []
@@ -31,8 +34,9 @@ export function guardNodeLocalEntities(
   const losses =
     descriptions.length === 0
       ? []
-      : [{ description: `${node} has the only copy of ${formatList(descriptions)}`, advice: instead }];
-  const lossReport = acceptLosses(losses, consent, null);
+      : [{ description: `${node} has the only copy of ${formatList(descriptions)}`, advice: advice }];
+  const overridingAdvice = null;
+  const lossReport = acceptLosses(losses, consent, overridingAdvice);
   return lossReport === null
     ? []
     : [procedureStep('stored', `Check what only ${node} has`, () => Promise.resolve(lossReport))];

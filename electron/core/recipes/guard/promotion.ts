@@ -25,12 +25,14 @@ export async function findPromotionLosses(
   change: Promotion,
   comparer: ReplicaComparer,
 ): Promise<readonly DataLoss[]> {
-  // `exceptNodes` lists the nodes on the other side of a partition. `afterFaults` is set if faults can make the most
-  // up-to-date replica unavailable before the promotion.
-  const { database, candidate: requestedNode, exceptNodes = [], afterFaults } = change;
-  if (hasVotes(database)) return [];
-  const reachable = database.replicas.filter(({ node }) => !exceptNodes.includes(node));
-  const primaries = getTally(database).leaders.filter((node) => node !== requestedNode && !exceptNodes.includes(node));
+  // The guard may check a promotion that follows faults. Those can make the most up-to-date replica unavailable.
+  const followsFaults = change.afterFaults === true;
+  const { database, candidate: requestedNode, exceptNodes: nodesAcrossPartition = [] } = change;
+  const isQuorumBased = hasVotes(database);
+  if (isQuorumBased) return [];
+  const isReachable = (node: string) => !nodesAcrossPartition.includes(node);
+  const reachable = database.replicas.filter(({ node }) => isReachable(node));
+  const primaries = getTally(database).leaders.filter((node) => node !== requestedNode && isReachable(node));
   const candidates =
     requestedNode === undefined
       ? listPromotableReplicas(database)
@@ -41,7 +43,7 @@ export async function findPromotionLosses(
     lossesByCandidate.push(await findCandidateLosses(operator, change, { candidate, reachable, primaries }, comparer));
   // A failover manager that only promotes replicas in sync needs just one safe candidate. Otherwise every candidate
   // must be safe, because any can be chosen.
-  const promotesOnlyInSync = database.promotesInSync === true && afterFaults !== true;
+  const promotesOnlyInSync = database.promotesInSync === true && !followsFaults;
   const hasSafeCandidate = lossesByCandidate.some((candidateLosses) => candidateLosses.length === 0);
   const losses = promotesOnlyInSync && hasSafeCandidate ? [] : lossesByCandidate.flat();
   // The old primary also loses its data that is never replicated, even if it does not respond.
@@ -59,8 +61,8 @@ export async function findPromotionLosses(
 }
 
 /**
- * Whether a replica that does not respond was the primary. If Quorate has not observed the replica's role, the replica
- * counts as the primary when a follower still names it as the node to replicate from (`sync.node`).
+ * Whether a replica that does not respond was the primary. If its role is unknown, it counts as the primary when a
+ * standby still names it as its replication source.
  */
 export const wasPrimary = ({ replicas }: DatabaseView, replica: Replica): boolean =>
   willReturnAsPrimary(replica) ?? replicas.some(({ sync }) => sync?.node === replica.node);
@@ -85,38 +87,40 @@ async function findCandidateLosses(
   comparer: ReplicaComparer,
 ): Promise<readonly DataLoss[]> {
   const { node: candidateNode } = candidate;
-  // `promotedBy` is the name of the failover manager, if there is one.
-  const isChosenByManager = requestedNode === undefined && database.promotedBy !== undefined;
+  const { promotedBy: failoverManager, short: databaseName } = database;
+  const hasPrimary = primaries.length > 0;
+  const isChosenByManager = requestedNode === undefined && failoverManager !== undefined;
   const repairAdvice = isChosenByManager
-    ? `Repair the replication of ${candidateNode} first, or keep ${database.promotedBy} from promoting it.`
+    ? `Repair the replication of ${candidateNode} first, or keep ${failoverManager} from promoting it.`
     : `Repair the replication of ${candidateNode} first.`;
   const subject = requestedNode === undefined ? `${candidateNode} could be promoted, but` : candidateNode;
   if (!candidate.answers)
     return [
       {
-        description: `${subject} does not respond, so it is unknown which writes of ${database.short} it has`,
+        description: `${subject} does not respond, so it is unknown which writes of ${databaseName} it has`,
         advice: repairAdvice,
       },
     ];
-  // A follower has nothing that its primary lacks, so the other standbys are only compared if there is no primary.
+  // A standby has nothing that its primary lacks, so the other standbys are only compared if there is no primary.
   const otherStandbys = reachable
     .filter((one) => one !== candidate && one.answers && one.kind === 'standby')
     .map(({ node }) => node);
   const losses: DataLoss[] = [];
-  for (const source of primaries.length > 0 ? primaries : otherStandbys) {
+  const nodesToCompare = hasPrimary ? primaries : otherStandbys;
+  for (const source of nodesToCompare) {
     const missingWrites = await comparer.findMissingWrites(operator, { database, source, survivor: candidateNode });
     if (missingWrites !== null)
       losses.push({
         description: missingWrites,
-        advice: primaries.length > 0 ? repairAdvice : `Promote the node with the newest copy.`,
+        advice: hasPrimary ? repairAdvice : `Promote the node with the newest copy.`,
       });
   }
   // A candidate that does not replicate is unsafe even if it is up to date, because the primary keeps accepting writes.
-  const notReplicatingReason = primaries.length === 0 ? null : explainNotReplicating(candidate, database);
+  const notReplicatingReason = hasPrimary ? explainNotReplicating(candidate, database) : null;
   if (notReplicatingReason === null) return losses;
-  const meanwhile = losses.length === 0 ? ', so it would lack the writes that arrive meanwhile' : '';
+  const consequence = losses.length === 0 ? ', so it would lack the writes that arrive meanwhile' : '';
   return [
-    { description: `${subject} does not replicate (${notReplicatingReason})${meanwhile}`, advice: repairAdvice },
+    { description: `${subject} does not replicate (${notReplicatingReason})${consequence}`, advice: repairAdvice },
     ...losses,
   ];
 }
@@ -139,16 +143,18 @@ function findUnresponsivePrimaryLosses(
   reachable: readonly Replica[],
   candidates: readonly Replica[],
 ): readonly DataLoss[] {
-  const { promotedBy, short } = database;
-  const possiblePrimaries = reachable.filter(
-    ({ answers, kind, leads }) => !answers && kind !== 'none' && leads !== false,
-  );
-  if (promotedBy === undefined || possiblePrimaries.length === 0) return [];
-  // Any of these may be the primary. Prefer those that were last seen leading, or that a follower names as its source.
+  const { promotedBy: failoverManager, short: databaseName } = database;
+  const possiblePrimaries = reachable.filter(({ answers, kind, leads }) => {
+    const hasDatabase = kind !== 'none';
+    const isKnownStandby = leads === false;
+    return !answers && hasDatabase && !isKnownStandby;
+  });
+  if (failoverManager === undefined || possiblePrimaries.length === 0) return [];
+  // Any of these may be the primary. Prefer those that were last seen leading, or that a standby replicates from.
   const likelyPrimaries = possiblePrimaries.filter(
     ({ node, leads }) => leads === true || reachable.some(({ sync }) => sync?.node === node),
   );
-  const nodes = (likelyPrimaries.length > 0 ? likelyPrimaries : possiblePrimaries).map(({ node }) => node);
+  const nodesToBringBack = (likelyPrimaries.length > 0 ? likelyPrimaries : possiblePrimaries).map(({ node }) => node);
   const candidateNames = formatList(
     candidates.map(({ node }) => node),
     'or',
@@ -157,8 +163,8 @@ function findUnresponsivePrimaryLosses(
   const thePrimary = getRolePhrases(database).theActive.replace('t', 'T');
   return [
     {
-      description: `${thePrimary} of ${short} does not respond, so it is unknown which of its last writes ${candidateNames} lacks. ${promotedBy} erases them when it is back`,
-      advice: `Bring ${formatList(nodes)} back first.`,
+      description: `${thePrimary} of ${databaseName} does not respond, so it is unknown which of its last writes ${candidateNames} lacks. ${failoverManager} erases them when it is back`,
+      advice: `Bring ${formatList(nodesToBringBack)} back first.`,
     },
   ];
 }

@@ -4,110 +4,111 @@ import { ServerSession } from './server-session.ts';
 import { defaultWriteIntervalMs } from '../write-history.ts';
 
 /**
- * If a server has not responded for this long, other servers are tried first. Otherwise writes would wait for the
- * former active server.
+ * A server with a request pending for this long is tried after the others. Otherwise writes would wait for a frozen
+ * former primary.
  */
 const slowResponseMs = defaultWriteIntervalMs / 2;
 /** A server that refused a write is tried after the others for this long. */
 const refusalPenaltyMs = 1000;
-/**
- * The interval for reconnecting to an unresponsive server while another server accepts writes or the cluster has no
- * leader.
- */
+/** The minimum time between new sessions to one address while reconnecting is throttled. */
 const reconnectIntervalMs = 1000;
 /**
- * The maximum number of connections to one address that wait for their first response. One is opened with each write,
- * so this is a second's worth.
+ * The maximum number of sessions to one address that wait for their first response. One is opened per write interval,
+ * so this covers one second.
  */
-const maxPendingConnections = 5;
+const maxConnectingSessions = 5;
+
+const isVirtualAddress = ({ node }: ServerEndpoint): boolean => node === null;
+
+/**
+ * Whether a session's server forwards requests to the leader (`forwarder`) or only serves reads (`copy`). Reconnecting
+ * to such a server does not help: it waits for its leader on any session, so more sessions only lengthen its queue.
+ */
+const dependsOnLeader = ({ role }: ServerSession): boolean => role === 'forwarder' || role === 'copy';
 
 interface ConnectionOptions {
   readonly client: TestClient;
   /** Whether the writer has sent its first write. */
   readonly hasWritten: () => boolean;
-  /** Called whenever a connection changes state. */
+  /** Called whenever a session changes state. */
   readonly onChange: () => void;
-  /** Reports a server event. `leads`: a cluster has a new leader. `closed`: a connection ended. */
-  readonly onServer: (what: 'leads' | 'closed', remote: ServerEndpoint, at: Millis) => void;
-  /** Called while an address has no working connection. */
-  readonly onUnresponsive: (remote: ServerEndpoint) => void;
-  /** Called when a server becomes a target for writes, whether it is clustered or standalone. */
+  /** `leads`: the server has become the leader of its cluster. `closed`: a session to it has ended. */
+  readonly onServer: (event: 'leads' | 'closed', address: ServerEndpoint, at: Millis) => void;
+  /** Called repeatedly while an address has no working session. */
+  readonly onUnresponsive: (address: ServerEndpoint) => void;
+  /** Called when a server starts to accept writes, whether it is clustered or standalone. */
   readonly onLeader: () => void;
 }
 
 /**
- * The connection pool of a trial's `SeriesWriter`, the test client that follows the leader. It keeps a connection (a
- * session) to every server address (a remote), reconnects quickly after a fault, and chooses the servers to write to.
- * - An address belongs either to a fixed node, or to none (`node` is null), like a virtual address that moves between
- *   nodes.
- * - A session is `open` once its server has responded, and *stalled* while a request on it is overdue.
+ * The connection pool of a trial's `SeriesWriter`, the test client that follows the leader. It holds a session (a
+ * connection) to every server address, reconnects quickly after a fault, and chooses the servers to write to.
+ * - An address either belongs to one node, or is *virtual* and moves between nodes.
+ * - A session is *open* once its server has responded, and *stalled* while a request on it is overdue.
  * - A server is *clustered* if it is a member of a cluster, and *standalone* otherwise.
  */
 export class WriterConnections {
-  /** The current connections to each address. There are several only until one of them responds. */
-  readonly #sessions = new Map<ServerEndpoint, ServerSession[]>();
+  /** An address has several sessions only until one of them gets a response. */
+  readonly #sessionsByAddress = new Map<ServerEndpoint, ServerSession[]>();
   readonly #lastDialledAt = new Map<ServerEndpoint, Millis>();
-  /** The standalone server that accepted the last write, or null if that server was clustered. */
-  #lastAcceptingRemote: ServerEndpoint | null = null;
-  #reportedLeaders = new Set<ServerSession>();
-  #closed = false;
+  /** The address of the standalone server that accepted the last write, or null if that server was clustered. */
+  #lastAcceptingAddress: ServerEndpoint | null = null;
+  #reportedWritableSessions = new Set<ServerSession>();
+  #isClosed = false;
 
   constructor(private readonly options: ConnectionOptions) {}
 
   all(): readonly ServerSession[] {
-    return [...this.#sessions.values()].flat();
+    return [...this.#sessionsByAddress.values()].flat();
   }
 
-  /** Connects to each address that has no working connection. Call it every {@link defaultWriteIntervalMs}. */
+  /** Opens a session to each address that has no working one. Call it every {@link defaultWriteIntervalMs}. */
   connect(): void {
     const { client } = this.options;
     const hasWritableServer = this.#hasWritableServer();
-    for (const remote of client.remotes) {
-      const sessions = (this.#sessions.get(remote) ?? []).filter(({ ended }) => !ended);
-      this.#sessions.set(remote, sessions);
-      // Do not reconnect to a server that forwards requests (`forwarder`) or only serves reads (`copy`). Such a server
-      // waits for its leader on any connection, so more connections would only add reads to its queue.
-      if (sessions.some((session) => session.open && (session.role === 'forwarder' || session.role === 'copy')))
-        continue;
-      // After a virtual address has moved, new connections get responses but old ones hang, so a stalled connection
-      // does not count as working.
+    for (const address of client.remotes) {
+      const sessions = (this.#sessionsByAddress.get(address) ?? []).filter(({ ended }) => !ended);
+      this.#sessionsByAddress.set(address, sessions);
+      if (sessions.some((session) => session.open && dependsOnLeader(session))) continue;
+      // A stalled session does not count as working: after a virtual address has moved, old sessions hang while new
+      // ones work.
       if (sessions.some((session) => session.open && !this.#isStalled(session))) continue;
-      this.options.onUnresponsive(remote);
-      // Normally dial on every call, because a later connection can succeed while an earlier one still waits for an
-      // address that has moved. Throttle in two cases. First, if another server accepts writes. Second, if the cluster
-      // has no leader: its servers then stall although their connections work, and each new connection costs a node a
-      // process and a handshake.
+      this.options.onUnresponsive(address);
+      // Normally dial on every call: after an address has moved, a later session can succeed while an earlier one
+      // hangs. Throttle if another server accepts writes, or if the cluster has no leader. Its servers then stall on
+      // any session, and each new one costs a process and a handshake.
       const isStalledWithoutLeader = sessions.some((session) => session.open && session.isClustered);
-      const wasDialledRecently = Date.now() - (this.#lastDialledAt.get(remote) ?? 0) < reconnectIntervalMs;
-      if ((hasWritableServer || isStalledWithoutLeader) && wasDialledRecently) continue;
+      const wasDialledRecently = Date.now() - (this.#lastDialledAt.get(address) ?? 0) < reconnectIntervalMs;
+      const isThrottled = hasWritableServer || isStalledWithoutLeader;
+      if (isThrottled && wasDialledRecently) continue;
       const connectingSessions = sessions.filter(({ open }) => !open);
-      // Before the first write there is no hurry, and on a busy machine several connections would delay each other.
+      // Before the first write there is no hurry, and on a busy machine several sessions would delay each other.
       if (!this.options.hasWritten() && connectingSessions.length > 0) continue;
-      if (connectingSessions.length >= maxPendingConnections) connectingSessions[0]?.close();
-      this.#lastDialledAt.set(remote, Date.now());
-      sessions.push(this.#dial(remote));
+      const [oldestConnecting] = connectingSessions;
+      if (connectingSessions.length >= maxConnectingSessions) oldestConnecting?.close();
+      this.#lastDialledAt.set(address, Date.now());
+      sessions.push(this.#dial(address));
     }
   }
 
   /**
-   * Returns the connections to try for a write, in order. If all writable ones are stalled, the list begins with the
-   * connections to virtual addresses that are still being opened. The next node that gets such an address then receives
-   * the write immediately.
+   * Returns the sessions to try for a write, in order. If all writable ones are stalled, the list begins with the
+   * sessions to virtual addresses that are still connecting. The next node that gets such an address then receives the
+   * write immediately.
    */
   listWriteTargets(): readonly ServerSession[] {
     const candidates = this.#rankWritableSessions();
     if (candidates.some((session) => !this.#isStalled(session))) return candidates;
-    const connectingSessions = this.options.client.remotes.flatMap((remote) => {
-      const session = this.#sessions.get(remote)?.findLast(({ open, ended }) => !open && !ended);
-      const isVirtualAddress = remote.node === null;
-      return isVirtualAddress && session !== undefined ? [session] : [];
+    const connectingSessions = this.options.client.remotes.flatMap((address) => {
+      const session = this.#sessionsByAddress.get(address)?.findLast(({ open, ended }) => !open && !ended);
+      return isVirtualAddress(address) && session !== undefined ? [session] : [];
     });
     return [...connectingSessions, ...candidates];
   }
 
   /**
-   * Returns the idle connections to followers while no server accepts writes, so that the writer can probe whether one
-   * has become leader.
+   * Returns the idle sessions to followers while no server accepts writes, so that the writer can probe whether one has
+   * become leader.
    */
   listSessionsToProbe(): readonly ServerSession[] {
     if (this.#hasWritableServer()) return [];
@@ -117,12 +118,12 @@ export class WriterConnections {
   }
 
   /** Records that a server has accepted a write, so that it is preferred for the next one. */
-  recordAcceptedWrite({ remote, isClustered }: ServerSession): void {
-    this.#lastAcceptingRemote = isClustered ? null : remote;
+  recordAcceptedWrite({ remote: address, isClustered }: ServerSession): void {
+    this.#lastAcceptingAddress = isClustered ? null : address;
   }
 
   close(): void {
-    this.#closed = true;
+    this.#isClosed = true;
     for (const session of this.all()) session.close();
   }
 
@@ -131,48 +132,48 @@ export class WriterConnections {
   }
 
   /**
-   * Opens a session. When its server first responds, it closes the other sessions to that address that it can replace.
-   * It also reports the end of its connection, and its server becoming leader.
+   * Opens a session, and reports its changes. When its server first responds, it closes the replaceable sessions to the
+   * same address.
    */
-  #dial(remote: ServerEndpoint): ServerSession {
+  #dial(address: ServerEndpoint): ServerSession {
     const { client } = this.options;
     let wasOpen = false;
-    const session: ServerSession = new ServerSession(client, remote, () => {
+    const session: ServerSession = new ServerSession(client, address, () => {
       if (session.open && !wasOpen) {
         wasOpen = true;
-        for (const other of this.#sessions.get(remote) ?? [])
+        for (const other of this.#sessionsByAddress.get(address) ?? [])
           if (other !== session && this.#isReplaceable(other)) other.close();
       }
-      if (session.ended && wasOpen && !this.#closed)
-        this.options.onServer('closed', remote, session.endedAt ?? Date.now());
-      this.#reportNewLeader(session);
+      if (session.ended && wasOpen && !this.#isClosed)
+        this.options.onServer('closed', address, session.endedAt ?? Date.now());
+      this.#reportIfNewlyWritable(session);
       this.options.onChange();
     });
     return session;
   }
 
-  /** Reports each new leader once. */
-  #reportNewLeader(session: ServerSession): void {
+  /** Reports once that a server has started to accept writes. */
+  #reportIfNewlyWritable(session: ServerSession): void {
     const isWritable = session.writableSince !== null;
     if (!isWritable) {
-      this.#reportedLeaders.delete(session);
+      this.#reportedWritableSessions.delete(session);
       return;
     }
-    if (this.#reportedLeaders.has(session)) return;
-    this.#reportedLeaders.add(session);
+    if (this.#reportedWritableSessions.has(session)) return;
+    this.#reportedWritableSessions.add(session);
     if (session.role === 'leader') this.options.onServer('leads', session.remote, session.writableSince ?? 0);
     this.options.onLeader();
   }
 
   /**
-   * Whether a newer connection to the same address may replace this one. A node that is only slow, or waits for a
-   * leader, can still respond, and closing its connection would fail the pending writes. A stalled connection to an
-   * address that has moved never responds.
+   * Whether a newer session to the same address may replace this one. Closing a session fails its pending writes, so it
+   * normally stays until a request has timed out. On a virtual address, a stall is enough: if the address has moved, no
+   * response will ever come.
    */
   #isReplaceable(session: ServerSession): boolean {
     if (!session.open) return true;
-    const isMovableAddress = !session.isClustered && session.remote.node === null;
-    return isMovableAddress ? this.#isStalled(session) : session.isUnresponsive;
+    const isStandaloneOnVirtualAddress = !session.isClustered && isVirtualAddress(session.remote);
+    return isStandaloneOnVirtualAddress ? this.#isStalled(session) : session.isUnresponsive;
   }
 
   /** Whether a request has had no response for at least `thresholdMs`, or the last one timed out. */
@@ -184,10 +185,9 @@ export class WriterConnections {
   }
 
   /**
-   * Returns the writable servers, best first: responsive ones, then those that refused recently, then slow ones (see
-   * `slowResponseMs`). Within a rank, the server that accepted the last write comes first, then the newest leader.
-   * Without the preference for the last accepting server, a promoted server that is slow for a moment would lose its
-   * writes to the frozen old primary.
+   * Returns the sessions whose servers accept writes, best first: responsive ones, then those that refused recently,
+   * then slow ones. Within a group, the server that accepted the last write comes first, then the newest leader. That
+   * way, a promoted server does not lose its writes to the frozen old primary when both are slow.
    */
   #rankWritableSessions(): readonly ServerSession[] {
     const now = Date.now();
@@ -196,7 +196,7 @@ export class WriterConnections {
       const isSlow = this.#isStalled(session, slowResponseMs);
       return (hasRefusedRecently ? 1 : 0) + (isSlow ? 2 : 0);
     };
-    const acceptedLastWrite = (session: ServerSession) => Number(session.remote === this.#lastAcceptingRemote);
+    const acceptedLastWrite = (session: ServerSession) => Number(session.remote === this.#lastAcceptingAddress);
     return this.all()
       .filter(({ writableSince }) => writableSince !== null)
       .toSorted(

@@ -15,8 +15,13 @@ import type { Trial } from '../trial.ts';
 import type { TrialStage } from '../trial-stage.ts';
 import type { TrialDisks } from './trial-disks.ts';
 
-/** `election`: until a cluster has elected another leader. `settle`: until all servers are back after the faults. */
-const timeoutsMs = { election: 60_000, settle: 120_000 } as const;
+/** How long a cluster may take to elect another leader. */
+const electionTimeoutMs = 60_000;
+/** How long the servers may take to come back after the faults. */
+const settleTimeoutMs = 120_000;
+
+/** Whether the trial has promoted a node. Its record lists the initial leader, and then each promoted node. */
+const hasPromotedNode = (record: Trial['record']): boolean => record.leaders.length > 1;
 
 /**
  * Returns the sides of the current network partition, largest first: groups of running, connected client nodes that can
@@ -29,14 +34,10 @@ export function listPartitionSides({ record }: Trial, view: LabView): readonly (
 
 /**
  * Acts as the administrator during an experiment: promotes a standby when the leader is lost, makes the old leader
- * follow when it returns, and restores the lab at the end. For products with automatic failover, it only waits.
+ * follow when it returns, and repairs the lab at the end. For products with automatic failover, it only waits.
  *
- * `canary.byHand` holds the recipe's actions for a manual failover, and is absent if failover is automatic. In a split
- * brain, the *survivor* is the leader whose data stays, and the other leaders are its *rivals*. *Test rows* are the
- * rows that the trial's clients write.
- *
- * In `trial.record`, `clients` are the nodes with a test client, `leaders` are the initial leader and each node
- * promoted since, and `broken` are the nodes that had a node fault or a disk fault.
+ * In a split brain, the *survivor* is the leader whose data stays, and the other leaders are its *rivals*. *Test rows*
+ * are the rows that the trial's clients write.
  */
 export class FailoverDriver {
   constructor(
@@ -47,15 +48,14 @@ export class FailoverDriver {
   ) {}
 
   /**
-   * Ends all faults, and makes all servers follow one leader. It implements `TrialPlan.undo`, and needs nothing but the
-   * trial's stored record.
+   * Ends all faults, and makes all servers follow one leader. It needs nothing but the trial's stored record.
    * @param attempt runs one part of the rollback. If the part fails, it records the given message and returns false
    * @returns whether all faults were ended
    */
   async undo(attempt: RollbackAttempt): Promise<boolean> {
     const { stage, trial } = this;
     if (!trial.record.hasBegun) return true;
-    const areHealed = await attempt('Not all disks were healed', () => this.disks.heal());
+    const areDisksHealed = await attempt('Not all disks were healed', () => this.disks.heal());
     await attempt('A server did not start', () => this.startServers());
     const areFaultsEnded = await attempt('Not all faults were ended', async () => {
       await stage.runStep('end', 'End all faults', (_task, onCommand) => trial.faults.end(onCommand));
@@ -69,7 +69,7 @@ export class FailoverDriver {
       await this.#removeRowsFromRivals();
       await this.reunite();
     });
-    return areFaultsEnded && areHealed;
+    return areFaultsEnded && areDisksHealed;
   }
 
   /**
@@ -83,16 +83,15 @@ export class FailoverDriver {
     if (byHand === undefined) return stage.runStep('failover', title, (task) => this.#awaitWrites(task));
     const rankedNodes = await stage.runStep('failover', title, (task) => this.#rankCandidates(task));
     const view = await stage.inspectLab();
-    // A disconnected leader has test rows that the candidate lacks, because the leader's own client has continued to
-    // write. The guard would refuse the promotion because of those rows. In that case use `actions.run`, which forces
-    // the promotion if only test rows are at risk. `actions.runUnchecked` never adds force.
+    // A disconnected leader's own client keeps writing. The candidate lacks those test rows, so the guard would refuse
+    // the promotion unless it is forced.
     const isLeaderCut = view.nodes.some(({ name, cut }) => cut === true && name === trial.findLeader(view));
     for (const node of rankedNodes) {
       try {
         const input = { action: byHand.promoteActionId, node };
         return await (isLeaderCut ? this.actions.run(input) : this.actions.runUnchecked(input));
       } catch (error) {
-        // A standby can have received more data than it shows, in which case the guard refuses to promote another one.
+        // The guard refuses a candidate if another standby has received more data, which row counts do not always show.
         // Try the next candidate.
         const isRefusal = error instanceof LabError && error.code === 'input/invalid';
         const isLastCandidate = node === rankedNodes.at(-1);
@@ -102,13 +101,13 @@ export class FailoverDriver {
   }
 
   /**
-   * Starts the servers that a promotion has stopped, or a fault has killed. Call this method before starting any
-   * stopped node, because the server of such a node starts by itself.
+   * Starts the servers that a promotion has stopped, or a fault has killed. Call this before starting any stopped node:
+   * such a node starts its own server, which must not be started twice.
    */
   async startServers(): Promise<void> {
     const { record, lab } = this.trial;
-    const hasPromoted = record.leaders.length > 1;
-    const affectedNodes = hasPromoted ? record.clients : record.broken;
+    const { clients: clientNodes, broken: faultedNodes } = record;
+    const affectedNodes = hasPromotedNode(record) ? clientNodes : faultedNodes;
     if (affectedNodes.length === 0 || lab.canary.startServer === undefined) return;
     const view = await this.stage.inspectLab();
     const isRunning = (node: string) => view.nodes.some(({ name, state }) => name === node && state === 'running');
@@ -127,16 +126,15 @@ export class FailoverDriver {
     const { stage, trial } = this;
     const { database, byHand } = trial.lab.canary;
     const unmet = (view: LabView) => {
-      const pendingRepair = trial.record.clients.flatMap(
-        (node) => describePendingRepair(view, database, node) ?? [],
-      )[0];
+      const [pendingRepair] = trial.record.clients.flatMap((node) => describePendingRepair(view, database, node) ?? []);
       if (pendingRepair !== undefined) return pendingRepair;
-      if (byHand === undefined) return describeInstability(view, database, null);
+      const isFailoverAutomatic = byHand === undefined;
+      if (isFailoverAutomatic) return describeInstability(view, database, null);
       return trial.listLeaders(view).length === 0 ? 'No server accepts writes.' : null;
     };
     return stage.runStep('settle', 'Wait until all servers are back', async (task) => {
       await stage.inspectLab();
-      return stage.waitFor(task, timeoutsMs.settle, unmet);
+      return stage.waitFor(task, settleTimeoutMs, unmet);
     });
   }
 
@@ -155,8 +153,8 @@ export class FailoverDriver {
       const survivor = trial.findLeader(view);
       if (survivor === null) return;
       const rivals = trial.listLeaders(view).filter((node) => node !== survivor);
-      // Stray followers are those that still replicate (`sync`) from another node than the survivor after a promotion.
-      const hasPromoted = trial.record.leaders.length > 1;
+      // A stray follower has missed a promotion, and does not replicate from the survivor.
+      const hasPromoted = hasPromotedNode(trial.record);
       const strayFollowers = (findWrittenDatabase(trial.lab, view)?.replicas ?? []).flatMap(
         ({ node, answers, leads, sync }) =>
           hasPromoted && answers && leads === false && sync?.node !== survivor ? [node] : [],
@@ -167,38 +165,34 @@ export class FailoverDriver {
       if (node === undefined) return;
       handledNodes.add(node);
       const isRival = rivals.includes(node);
-      // The second argument names the replicas that can be overwritten, so that they are checked for the user's data.
-      await this.actions.run(byHand.chooseFollowAction(node, survivor, isRival), {
-        nodes: isRival ? rivals : [node],
-        survivor,
-      });
+      const overwrittenReplicas = { nodes: isRival ? rivals : [node], survivor };
+      await this.actions.run(byHand.chooseFollowAction(node, survivor, isRival), overwrittenReplicas);
     }
   }
 
   /**
-   * Removes the test rows from the rivals in a split brain. The repair can save a rival's data to a file, and that file
-   * should not contain test rows. Rows that remain are removed later.
+   * Removes the test rows from the rivals in a split brain. Making a rival follow can save its data to a file, which
+   * should not contain test rows. If the removal fails here, the trial's final cleanup removes them.
    */
   async #removeRowsFromRivals(): Promise<void> {
     const { stage, trial } = this;
     const view = await stage.inspectLab();
     const survivor = trial.findLeader(view);
     const rivals = trial.listLeaders(view).filter((node) => node !== survivor && trial.isClientPinned(node));
-    // A pinned client connects only to the server on its own node. The timeout of 0 means a single attempt.
-    if (survivor !== null && rivals.length > 0) await trial.rows.removeFromNodes(neverCancelled, rivals, 0);
+    const noRetryMs = 0;
+    if (survivor !== null && rivals.length > 0) await trial.rows.removeFromNodes(neverCancelled, rivals, noRetryMs);
   }
 
   /**
-   * Returns the standbys to promote: those on the largest side without the leader, most test rows first. Returns none
-   * if the leader's side is larger than every other.
+   * Returns the candidates for promotion: the standbys on the largest side that does not have the leader, most test
+   * rows first. Returns none if the leader's side is larger than every other.
    */
   async #rankCandidates(task: StepTaskContext): Promise<readonly string[]> {
     const { stage, trial } = this;
     const view = await stage.inspectLab();
-    // Without a leader, the empty name is on no side, so `leaderSide` is empty.
-    const leader = trial.findLeader(view) ?? '';
+    const leader = trial.findLeader(view);
     const sides = listPartitionSides(trial, view);
-    const leaderSide = sides.find((side) => side.includes(leader)) ?? [];
+    const leaderSide = sides.find((side) => leader !== null && side.includes(leader)) ?? [];
     const otherSide = sides.find((side) => side !== leaderSide) ?? [];
     if (leaderSide.length > otherSide.length) {
       task.note(`${leader} still leads`);
@@ -210,12 +204,14 @@ export class FailoverDriver {
     const candidates = trial.clients.nodeClients.filter(
       ({ node }) => otherSide.includes(node) && standbys.some((one) => one.node === node),
     );
-    const rowCounts = candidates.map(async ({ node, server }) => {
+    const pendingRowCounts = candidates.map(async ({ node, server }) => {
       const rows = await server.query((connection) => connection.list()).catch(ignoreLabError);
       const trialSeries = [...(rows ?? [])].filter(([series]) => getSeriesOwner(series) === trial.record.id);
       return { node, count: trialSeries.reduce((sum, [, numbers]) => sum + numbers.size, 0) };
     });
-    const rankedNodes = (await Promise.all(rowCounts)).toSorted((a, b) => b.count - a.count).map(({ node }) => node);
+    const rankedNodes = (await Promise.all(pendingRowCounts))
+      .toSorted((a, b) => b.count - a.count)
+      .map(({ node }) => node);
     const [best] = rankedNodes;
     task.note(best === undefined ? 'no standby can take over' : `no standby there has more rows than ${best}`);
     return rankedNodes;
@@ -227,7 +223,7 @@ export class FailoverDriver {
     const startedAt = Date.now();
     const [largestSide = []] = listPartitionSides(trial, await stage.inspectLab());
     const clients = trial.clients.nodeClients.filter(({ node }) => largestSide.includes(node));
-    const timeoutMs = stage.scaleTimeout(timeoutsMs.election);
+    const timeoutMs = stage.scaleTimeout(electionTimeoutMs);
     const listWritingNodes = () =>
       clients.filter(({ history }) => areWritesWorking(history, startedAt, Date.now())).map(({ node }) => node);
     let writingNodes: readonly string[] = [];

@@ -21,9 +21,9 @@ export function openWriter({ clients, rows }: ClientsWithRows, node: string): Se
 
 /**
  * Starts a writer, and waits until a write sent after this call is acknowledged. The writer continues afterwards. A new
- * writer first writes its mark, the row that registers its series.
- * @param timeoutMs applies to the mark and to the write separately
- * @returns the reason why no write was acknowledged, or null
+ * writer first registers its series in the database.
+ * @param timeoutMs applies to the registration and to the write separately
+ * @returns the reason why no write was acknowledged, or null on success
  * @throws LabError 'cancelled'
  */
 export async function awaitFirstWrite(
@@ -32,19 +32,18 @@ export async function awaitFirstWrite(
   task: Cancellable,
   timeoutMs: number,
 ): Promise<string | null> {
-  const { changes } = clients;
+  const { changes: clientChanges } = clients;
   const { history, series } = writer;
   const startedAt = Date.now();
-  const mark = () => writer.query((connection) => connection.mark(series));
+  const registerSeries = () => writer.query((connection) => connection.mark(series));
   const hasWrittenBefore = history.writes.length > 0;
-  const markFailure = hasWrittenBefore
+  const registrationFailure = hasWrittenBefore
     ? null
-    : await catchFailureMessage(changes.retry(task, clients.scaleTimeout(timeoutMs), mark));
-  if (markFailure !== null) return markFailure;
-  // Start the periodic writes, and send one at once.
+    : await catchFailureMessage(clientChanges.retry(task, clients.scaleTimeout(timeoutMs), registerSeries));
+  if (registrationFailure !== null) return registrationFailure;
   writer.write();
   writer.writeNow();
-  const isWritten = await changes.waitAtMost(
+  const isWritten = await clientChanges.waitAtMost(
     task,
     clients.scaleTimeout(timeoutMs),
     () => history.listAcknowledged(startedAt).length > 0,
@@ -56,8 +55,8 @@ export async function awaitFirstWrite(
 export const describeWriteFailure = ({ history }: SeriesWriter): string => history.lastError ?? 'No server responds.';
 
 /**
- * Stops all clients, and counts the writer's writes that were acknowledged by `cutoffAt` but have no row. Returns `why`
- * if the rows cannot be read.
+ * Stops all clients, and counts the writer's writes that were acknowledged by `cutoffAt` but have no row. If the rows
+ * cannot be read, it returns the reason instead.
  * @throws LabError 'cancelled'
  */
 export async function countLostWritesUntil(
@@ -66,8 +65,8 @@ export async function countLostWritesUntil(
   cutoffAt: Millis,
   task: Cancellable,
 ): Promise<{ readonly lost: number } | { readonly why: string }> {
-  const read = await rows.read(task, [writer]);
-  if ('why' in read) return read;
-  const earlier = writer.history.listAcknowledged().filter(({ endedAt }) => endedAt <= cutoffAt);
-  return { lost: findLostWrites(earlier, read.found.get(writer.series) ?? new Set()).length };
+  const readResult = await rows.read(task, [writer]);
+  if ('why' in readResult) return readResult;
+  const acknowledgedWrites = writer.history.listAcknowledged().filter(({ endedAt }) => endedAt <= cutoffAt);
+  return { lost: findLostWrites(acknowledgedWrites, readResult.found.get(writer.series) ?? new Set()).length };
 }

@@ -54,63 +54,64 @@ export function planPacemakerDeploy(lab: OvnLab): readonly Step[] {
   const labNodes = listNodesToDeploy(request, excludeBalancer(lab.found)).map((node) =>
     getNodeAddresses(node, subnets),
   );
-  const corosyncNodes = listCorosyncNodes(lab);
-  const nodesWithoutConf = listNodesWithoutCorosyncConf(lab, corosyncNodes);
-  // The node that runs `pcs`: a fully configured member if there is one.
-  const executingNode =
-    labNodes.find(({ node }) => corosyncNodes.has(node) && !nodesWithoutConf.includes(node)) ?? labNodes[0];
-  if (executingNode === undefined) throw new LabError('internal', 'The lab has no nodes.');
-  const unconfiguredNodes = labNodes.filter(({ node }) => !corosyncNodes.has(node));
-  const hasRunBefore = excludeBalancer(lab.found).nodes.some(({ state }) => state !== 'created');
-  const names = labNodes.map(({ node }) => node);
+  const members = listCorosyncNodes(lab);
+  const membersWithoutConfFile = listNodesWithoutCorosyncConf(lab, members);
+  // Prefer a member that has its own corosync.conf.
+  const pcsNode =
+    labNodes.find(({ node }) => members.has(node) && !membersWithoutConfFile.includes(node)) ?? labNodes[0];
+  if (pcsNode === undefined) throw new LabError('internal', 'The lab has no nodes.');
+  const nonMembers = labNodes.filter(({ node }) => !members.has(node));
+  const haveNodesRunBefore = excludeBalancer(lab.found).nodes.some(({ state }) => state !== 'created');
+  const nodeNames = labNodes.map(({ node }) => node);
   const hasBalancerStarted = lab.found.nodes.some((node) => isBalancer(node) && node.state !== 'created');
-  const isNewCluster = corosyncNodes.size === 0;
+  const isNewCluster = members.size === 0;
+  const hasNodesToJoin = !isNewCluster && nonMembers.length > 0;
   const resourceSteps = ({ isClusterRunning }: { readonly isClusterRunning: boolean }) =>
     prepareResourcesSteps(
-      executingNode.node,
+      pcsNode.node,
       getMasterIp(subnets, settings),
       settings,
       isClusterRunning,
       isClusterRunning ? lab.view : null,
     );
-  const health = pacemakerHealthStep(names, settings.demo);
+  const healthStep = pacemakerHealthStep(nodeNames, settings.demo);
   return [
-    ...(isNewCluster ? [] : staleTakeoverGuardSteps(lab.view, names, noConsent)),
+    ...(isNewCluster ? [] : staleTakeoverGuardSteps(lab.view, nodeNames, noConsent)),
     ...imageAndNetworkSteps(request, subnets, 'pacemaker', pacemakerNode(request, image)),
     ...(settings.hasLoadBalancer ? [balancerImageStep(lab)] : []),
     allNodesStep(lab, settings, labNodes),
-    ...pacemakerTlsSteps(settings, unconfiguredNodes, isNewCluster),
-    ...(unconfiguredNodes.length === 0 || isNewCluster ? [] : pcsAuthSteps(executingNode.node, unconfiguredNodes)),
+    ...pacemakerTlsSteps(settings, nonMembers, isNewCluster),
+    ...(hasNodesToJoin ? pcsAuthSteps(pcsNode.node, nonMembers) : []),
     ...(isNewCluster
       ? [
-          ...corosyncSetupSteps(request, executingNode.node, labNodes, settings, hasRunBefore),
+          ...corosyncSetupSteps(request, pcsNode.node, labNodes, settings, haveNodesRunBefore),
           ...resourceSteps({ isClusterRunning: false }),
-          startPacemakerStep(names),
+          startPacemakerStep(nodeNames),
         ]
       : [
-          ...copyCorosyncConfSteps(executingNode.node, nodesWithoutConf),
-          startPacemakerStep(names.filter((node) => corosyncNodes.has(node))),
+          ...copyCorosyncConfSteps(pcsNode.node, membersWithoutConfFile),
+          startPacemakerStep(nodeNames.filter((node) => members.has(node))),
         ]),
-    clusterPropertiesStep(executingNode.node, settings),
+    clusterPropertiesStep(pcsNode.node, settings),
     ...(isNewCluster
       ? []
       : [
-          ...unconfiguredNodes.map((labNode) => pacemakerJoinStep(executingNode.node, labNode)),
+          ...nonMembers.map((labNode) => pacemakerJoinStep(pcsNode.node, labNode)),
           ...resourceSteps({ isClusterRunning: true }),
         ]),
     ...(settings.hasLoadBalancer
       ? [
-          configureHaproxyStep('Configure the servers in HAProxy', names, subnets, settings, {
+          configureHaproxyStep('Configure the servers in HAProxy', nodeNames, subnets, settings, {
             reload: hasBalancerStarted,
           }),
         ]
       : []),
-    pushCibStep(executingNode.node),
-    waitForPromotionStep(executingNode.node, names, getMasterIp(subnets, settings), settings),
+    pushCibStep(pcsNode.node),
+    waitForPromotionStep(pcsNode.node, nodeNames, getMasterIp(subnets, settings), settings),
     startOvnClientsStep(labNodes, getMasterIp(subnets, settings), settings),
-    health,
-    ...balancerWriteSteps(executingNode.node, getMasterIp(subnets, settings), settings),
-    ...packetSteps(lab, labNodes, settings.demo, health),
+    healthStep,
+    ...balancerWriteSteps(pcsNode.node, getMasterIp(subnets, settings), settings),
+    ...packetSteps(lab, labNodes, settings.demo, healthStep),
   ];
 }
 
@@ -127,7 +128,7 @@ function balancerImageStep(lab: OvnLab): Step {
   };
 }
 
-/** A step that starts all nodes at once. A lab with a node that was never started has therefore never been set up. */
+/** A step that starts all nodes at once. The cluster is only set up after this step has succeeded. */
 function allNodesStep(lab: OvnLab, settings: PacemakerSettings, labNodes: readonly OvnNodeAddresses[]): Step {
   const nodes = labNodes.map((labNode) => nodeSpec(lab.request, labNode, pacemakerNode(lab.request, lab.image)));
   const balancerSuffix = settings.hasLoadBalancer ? ` and the ${balancerNode}` : '';
@@ -141,23 +142,26 @@ function allNodesStep(lab: OvnLab, settings: PacemakerSettings, labNodes: readon
 }
 
 /**
- * Returns the nodes in Corosync's configuration, according to the nodes that respond.
- * @throws LabError 'source/silent' if none reports a configuration and a running node does not respond
+ * Returns the members of the cluster: the nodes in Corosync's configuration, according to the nodes that respond.
+ * @throws LabError 'source/silent' if no node reports a configuration, and a running node does not respond
  */
 export function listCorosyncNodes({ found, view }: CurrentLabState): ReadonlySet<string> {
   const replicas = view?.databases.find(({ id }) => id === 'corosync')?.replicas ?? [];
-  const corosyncNodes = new Set(replicas.flatMap(({ servers }) => servers.flatMap(({ node }) => node ?? [])));
-  if (corosyncNodes.size > 0 || view === null) return corosyncNodes;
+  const configuredServers = replicas.flatMap(({ servers }) => servers);
+  const members = new Set(configuredServers.flatMap(({ node }) => node ?? []));
+  if (members.size > 0 || view === null) return members;
   const runningNodes = excludeBalancer(found)
     .nodes.filter(({ state }) => state === 'running')
     .map(({ node }) => node);
-  const unresponsive = runningNodes.filter(
-    (name) =>
-      view.nodes.find((node) => node.name === name)?.answers.answers !== true ||
-      // A node's databases may respond before it reports whether there is a cluster.
-      replicas.some(({ node, kind, answers }) => node === name && kind === 'unknown' && !answers),
-  );
-  if (unresponsive.length === 0) return corosyncNodes;
+  const isNodeResponding = (name: string) => {
+    const nodeSource = view.nodes.find((node) => node.name === name)?.answers;
+    return nodeSource?.answers === true;
+  };
+  // A node can respond before it has reported whether there is a cluster.
+  const isCorosyncUnknown = (name: string) =>
+    replicas.some(({ node, kind, answers }) => node === name && kind === 'unknown' && !answers);
+  const unresponsive = runningNodes.filter((name) => !isNodeResponding(name) || isCorosyncUnknown(name));
+  if (unresponsive.length === 0) return members;
   throw new LabError(
     'source/silent',
     `It is unknown whether there is a cluster, because ${unresponsive.join(', ')} did not respond.`,
@@ -170,7 +174,7 @@ export function listCorosyncNodes({ found, view }: CurrentLabState): ReadonlySet
 /** A step that configures these nodes as chassis, and starts OVN's daemons, which connect to the virtual IP address. */
 export function startOvnClientsStep(
   labNodes: readonly OvnNodeAddresses[],
-  ip: string,
+  virtualIp: string,
   settings: PacemakerSettings,
 ): Step {
   // The demo's logical ports are created only once, on the first node.
@@ -187,7 +191,7 @@ export function startOvnClientsStep(
     "Start OVN's daemons",
     labNodes.map((labNode) => [
       on(labNode.node, 'wait-for', '/var/run/openvswitch/db.sock'),
-      buildPacemakerChassisCommand(labNode, ip, settings),
+      buildPacemakerChassisCommand(labNode, virtualIp, settings),
       on(labNode.node, 'sv', 'up', ...listClientServices(settings)),
       buildWorkloadMtuCommand(labNode.node),
       ...demoCommands(labNode),

@@ -24,92 +24,102 @@ export const exampleParameter: Parameter = {
 };
 
 /** The first three bytes of each switch's subnet. The router has `.1`. */
-const subnets = { web: '10.1.0', db: '10.2.0', public: '203.0.113' } as const;
-type Switch = keyof typeof subnets;
+const subnetPrefixes = { web: '10.1.0', db: '10.2.0', public: '203.0.113' } as const;
+type Switch = keyof typeof subnetPrefixes;
 
 /**
- * Each workload's name, switch, last byte of its address, and the index of its node. The preferred gateway is on the
- * node with index 1. Neither `web-1` nor `outside` is on that node, so a ping between them can survive its failure.
+ * The preferred gateway is on the node with index 1. Neither `web-1` nor `outside` is on that node, so a ping between
+ * them can survive its failure.
  */
-const workloads: readonly (readonly [string, Switch, number, number])[] = [
-  ['web-1', 'web', 11, 0],
-  ['web-2', 'web', 12, 1],
-  ['db-1', 'db', 11, 2],
-  ['outside', 'public', 10, 2],
-];
+const workloads = [
+  { name: 'web-1', switchName: 'web', lastAddressByte: 11, nodeIndex: 0 },
+  { name: 'web-2', switchName: 'web', lastAddressByte: 12, nodeIndex: 1 },
+  { name: 'db-1', switchName: 'db', lastAddressByte: 11, nodeIndex: 2 },
+  { name: 'outside', switchName: 'public', lastAddressByte: 10, nodeIndex: 2 },
+] as const;
 
 /** Splits one command of ovn-nbctl into arguments, after the `--` that separates it from the previous command. */
 const toCommandArgs = (line: string) => ['--', ...line.split(' ')];
 
 /**
- * Plans the creation of the example network, or of what is missing of it. Returns no steps for a lab without that
- * setting.
+ * Plans the creation of the example network, or of its missing parts. Returns no steps unless the lab has the setting
+ * `example`.
  */
 export function exampleNetworkSteps(
   { request, view }: OvnLab,
-  prefix: OvnProgramPrefix,
+  programPrefix: OvnProgramPrefix,
   labNodes: readonly OvnNodeAddresses[],
 ): readonly Step[] {
   if (request.settings['example'] !== true) return [];
   const nodeAt = (index: number) => labNodes[index % labNodes.length]?.node ?? '';
-  const placedWorkloads = workloads.map(([name, onSwitch, host, index]) => {
-    const address = `${subnets[onSwitch]}.${host}`;
+  const placedWorkloads = workloads.map(({ name, switchName, lastAddressByte, nodeIndex }) => {
+    const address = `${subnetPrefixes[switchName]}.${lastAddressByte}`;
     const workload: Workload = {
       name,
-      node: nodeAt(index),
+      node: nodeAt(nodeIndex),
       mac: deriveMacAddress(address),
       address: `${address}/24`,
-      gateway: `${subnets[onSwitch]}.1`,
+      gateway: `${subnetPrefixes[switchName]}.1`,
     };
-    return { onSwitch, workload };
+    return { switchName, workload };
   });
   // The nodes of the gateway, from the highest priority to the lowest.
   const gatewayNodes = [...new Set([1, 2, 0].map(nodeAt))];
-  const nbctl = (...args: readonly string[]) => on(nodeAt(0), `${prefix}ovn-nbctl`, '--timeout=20', ...args);
+  const nbctl = (...args: readonly string[]) => on(nodeAt(0), `${programPrefix}ovn-nbctl`, '--timeout=20', ...args);
   const networkCommands = [
     nbctl('--may-exist', 'lr-add', 'edge'),
     ...(['web', 'db', 'public'] as const).map((name) =>
       nbctl(
         ...buildRoutedSwitchArgs(name),
         ...placedWorkloads
-          .filter(({ onSwitch }) => onSwitch === name)
+          .filter(({ switchName }) => switchName === name)
           .flatMap(({ workload }) => buildLogicalPortArgs(name, workload)),
       ),
     ),
     nbctl(
-      ...gatewayNodes.flatMap((node, index) =>
-        toCommandArgs(`lrp-set-gateway-chassis edge-public ${node} ${30 - 10 * index}`),
-      ),
-      ...toCommandArgs(`--may-exist lr-nat-add edge snat ${subnets.public}.1 ${subnets.web}.0/24`),
+      ...gatewayNodes.flatMap((node, index) => {
+        const priority = 30 - 10 * index;
+        return toCommandArgs(`lrp-set-gateway-chassis edge-public ${node} ${priority}`);
+      }),
+      ...toCommandArgs(`--may-exist lr-nat-add edge snat ${subnetPrefixes.public}.1 ${subnetPrefixes.web}.0/24`),
     ),
     nbctl(
-      ...buildAclArgs('db-postgres', 1002, `ip4.src == ${subnets.web}.0/24 && tcp.dst == 5432`, 'allow-related'),
+      ...buildAclArgs('db-postgres', 1002, `ip4.src == ${subnetPrefixes.web}.0/24 && tcp.dst == 5432`, 'allow-related'),
       ...buildAclArgs('db-ping', 1002, 'icmp4', 'allow-related'),
       ...buildAclArgs('db-default', 1001, 'ip', 'drop'),
     ),
   ];
-  const plugChains = [...new Set(placedWorkloads.map(({ workload }) => workload.node))].map((node) =>
+  const workloadNodes = [...new Set(placedWorkloads.map(({ workload }) => workload.node))];
+  const connectWorkloadChains = workloadNodes.map((node) =>
     placedWorkloads
       .filter(({ workload }) => workload.node === node)
-      .flatMap(({ workload }) => [...plugCommands(request, prefix, workload), installedCommand(prefix, workload)]),
+      .flatMap(({ workload }) => [
+        ...plugCommands(request, programPrefix, workload),
+        installedCommand(programPrefix, workload),
+      ]),
   );
-  // Only workloads on other nodes are pinged, because a ping to one on the same node would not leave its kernel.
+  // `web-1` pings its router and the workloads of the other switches. Workloads on its own node are skipped, because
+  // such a ping would not leave the node's kernel.
   const pingTargets = placedWorkloads.filter(
-    ({ onSwitch, workload }) => onSwitch !== 'web' && workload.node !== nodeAt(0),
+    ({ switchName, workload }) => switchName !== 'web' && workload.node !== nodeAt(0),
   );
-  const pingAddresses = [`${subnets.web}.1`, ...pingTargets.map(({ workload }) => stripPrefixLength(workload.address))];
+  const pingAddresses = [
+    `${subnetPrefixes.web}.1`,
+    ...pingTargets.map(({ workload }) => stripPrefixLength(workload.address)),
+  ];
   const pings = pingAddresses.map((address) =>
     on(nodeAt(0), 'ping', '-q', '-c', '1', '-i', '0.05', '-w', '30', '-I', 'web-1', address),
   );
+  const isNewLab = view === null;
   return [
     commandsStep('example', 'Create the example network', [networkCommands], {
       timeout: 90_000,
       isTemporaryRefusal: hasNoLeader,
     }),
-    commandsStep('example-workloads', 'Connect its workloads', plugChains, { timeout: 90_000 }),
-    // Only a new lab is tested. In one that has been in use, the user may have added ACLs, and a failure would roll
-    // back the run.
-    ...(view === null
+    commandsStep('example-workloads', 'Connect its workloads', connectWorkloadChains, { timeout: 90_000 }),
+    // A lab that has been in use is not tested: the user may have added ACLs, and a failed ping would roll back the
+    // run.
+    ...(isNewLab
       ? [
           commandsStep('example-packet', 'Ping through its router', [withQuickArp(nodeAt(0), 'web-1', 30, pings)], {
             timeout: 100_000,
@@ -121,7 +131,7 @@ export function exampleNetworkSteps(
 
 /** Returns the arguments of ovn-nbctl that create a switch, and connect it to the router `edge`. */
 function buildRoutedSwitchArgs(name: Switch): readonly string[] {
-  const address = `${subnets[name]}.1`;
+  const address = `${subnetPrefixes[name]}.1`;
   return [
     `--may-exist ls-add ${name}`,
     `--may-exist lrp-add edge edge-${name} ${deriveMacAddress(address)} ${address}/24`,

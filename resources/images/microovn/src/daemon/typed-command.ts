@@ -4,18 +4,20 @@ import { microOvnRootCommand } from '../cli/program.ts';
 import { createProcessEnvironment } from '../cli/process-environment.ts';
 import { describeThrownValue } from './refusal.ts';
 
-/** The path to which `bin/microovn` sends its command line. */
+/** The HTTP path to which the script `bin/microovn` sends its arguments. */
 export const TYPED_COMMAND_PATH = '/command';
 
 /**
- * Runs a command that was typed on this node, like `src/cli/main.ts`. The request contains its arguments, each
- * followed by a null byte. The response is a line `CODE LENGTH` with the exit code and the number of bytes on
- * stdout, then the contents of stdout and stderr.
+ * Runs a `microovn` command that was typed on this node, inside the daemon.
+ * - The request contains the arguments, each followed by a null byte.
+ * - The response is a line `EXIT_CODE STDOUT_BYTES`, then the contents of stdout, then those of stderr.
  */
 export async function runTypedCommand(request: IncomingMessage, response: ServerResponse): Promise<void> {
-  let [exitCode, stdout, stderr] = [1, '', ''];
+  let exitCode = 1;
+  let stdout = '';
+  let stderr = '';
   try {
-    const argv = (await readText(request)).split('\0').slice(0, -1);
+    const argv = (await readBody(request)).split('\0').slice(0, -1);
     const out = (text: string) => void (stdout += text);
     const err = (text: string) => void (stderr += text);
     exitCode = await dispatch(microOvnRootCommand, argv, { ...createProcessEnvironment(), out, err });
@@ -26,9 +28,9 @@ export async function runTypedCommand(request: IncomingMessage, response: Server
   response.writeHead(200, { 'content-length': body.length, connection: 'close' }).end(body);
 }
 
-async function readText(request: IncomingMessage): Promise<string> {
+async function readBody(request: IncomingMessage): Promise<string> {
   request.setEncoding('utf8');
   let text = '';
-  for await (const piece of request) text += String(piece);
+  for await (const chunk of request) text += String(chunk);
   return text;
 }
