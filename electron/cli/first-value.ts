@@ -7,14 +7,14 @@ import type { CliContext } from './cli.ts';
 interface FirstValueOptions<T> {
   /** What is being waited for, as named in the error message, e.g. `the list of labs`. */
   readonly what: string;
-  /** The timeout in milliseconds. The default is longer than the timeout of a request to an engine. */
+  /** The default is longer than the timeout of a request to an engine. */
   readonly timeout?: number;
-  /** Selects the value to wait for. Values for which it returns false are skipped. */
+  /** Values for which this returns false are skipped. */
   readonly accepts?: (value: T) => boolean;
 }
 
 /**
- * Subscribes to a backend topic, returns the first value that `accepts` accepts, and unsubscribes.
+ * Subscribes to a backend topic, returns the first wanted value, and unsubscribes.
  * @throws LabError the topic's error, 'cancelled', or 'engine/unreachable' on timeout
  */
 export async function awaitFirstValue<N extends TopicName>(

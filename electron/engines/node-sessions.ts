@@ -9,9 +9,9 @@ export const execMarkerVariable = 'QUORATE_EXEC';
  * (moby/moby#35703), and the command's process id inside the node is unknown. So the command is found by its mark, the
  * value of `QUORATE_EXEC` in its environment. The script's arguments are that mark and the first signal.
  *
- * 1. The script collects the sessions of the processes with the mark. A process counts if its parent is outside the
- *    node (ppid 0) or is Quorate's agent, or if its session leader has exited. A daemon that the command started has
- *    its own session and keeps running, as it would when a terminal is closed.
+ * 1. The script collects the sessions of the marked processes that the engine (ppid 0) or Quorate's agent has started,
+ *    or whose session leader has exited. A daemon that the command started has its own session and keeps running, as it
+ *    would when a terminal is closed.
  * 2. The script sends the signal to all processes of those sessions, and checks them every 50 ms. After 1 s (20 tries)
  *    it sends KILL.
  *
@@ -81,26 +81,23 @@ export interface SessionOptions {
 /** How an engine starts commands in its nodes. */
 export interface NodeSessions {
   /** @throws LabError 'node/not-running' when the node is stopped or paused */
-  start(id: string, command: readonly string[], options: SessionOptions): Promise<ExecSession>;
+  start(nodeId: string, command: readonly string[], options: SessionOptions): Promise<ExecSession>;
   /** See `Engine.inspectNode`. */
-  inspectNode(id: string): Promise<FoundNode | null>;
+  inspectNode(nodeId: string): Promise<FoundNode | null>;
 }
 
-/**
- * Signals the processes of the command with this mark, until `limit.ended` returns true or the deadline `limit.until`
- * (epoch milliseconds) passes.
- */
+/** Signals the processes of the command with this mark, until the command has ended or the deadline passes. */
 export async function killSession(
   sessions: NodeSessions,
-  id: string,
+  nodeId: string,
   mark: string,
   signal: 'TERM' | 'HUP',
-  limit: { readonly ended: () => boolean; readonly until: number },
+  stopCondition: { readonly ended: () => boolean; readonly until: number },
 ): Promise<void> {
   // Repeated, since the processes of a command that is just starting cannot be found yet.
-  while (!limit.ended() && Date.now() < limit.until) {
+  while (!stopCondition.ended() && Date.now() < stopCondition.until) {
     const command = ['sh', '-c', killSessionScript, 'sh', mark, signal];
-    const killer = await sessions.start(id, command, { tty: false, stdin: false });
+    const killer = await sessions.start(nodeId, command, { tty: false, stdin: false });
     // Discard the output, so that the stream can close.
     killer.stream.resume();
     await new Promise<void>((resolve) => killer.stream.once('close', resolve));
@@ -108,15 +105,15 @@ export async function killSession(
 }
 
 /**
- * Starts a watchdog in the node that terminates a session if this process goes away, even by SIGKILL. The watchdog
- * waits for the end of its stdin, which comes when the connection breaks. Only a command with a tty needs this, because
+ * Starts a watchdog in the node that terminates a session if Quorate exits, even by SIGKILL. The watchdog acts at the
+ * end of its stdin, which comes when the connection to Quorate breaks. Only a command with a tty needs this, because
  * the engine would keep its terminal open forever. Any other command sees the end of its own input.
- * @returns a function that dismisses the watchdog by sending it a line. Call it when the session has ended, so that the
- *   session's background processes are left alone
+ * @returns a function that dismisses the watchdog by sending it a line. Call it when the command has ended, so that its
+ *   background processes are left alone
  */
-export async function startSessionWatchdog(sessions: NodeSessions, id: string, mark: string): Promise<() => void> {
+export async function startSessionWatchdog(sessions: NodeSessions, nodeId: string, mark: string): Promise<() => void> {
   const command = ['sh', '-c', `if read -r _; then exit 0; fi${killSessionScript}`, 'sh', mark, 'HUP'];
-  const { stream } = await sessions.start(id, command, { tty: false, stdin: true });
+  const { stream } = await sessions.start(nodeId, command, { tty: false, stdin: true });
   stream.on('error', () => stream.destroy());
   stream.resume();
   return () => stream.end('over\n');

@@ -14,21 +14,21 @@
   }
   let { file }: Props = $props();
   const shell = getShell();
-  const text = words.damaged;
+  const damagedWords = words.damaged;
 
   async function remove({ name, path }: DamagedFile): Promise<void> {
-    const agreed = await shell.questions.ask({
-      title: text.question(name),
-      lead: text.questionLead,
-      facts: [[text.file, `\`${path}\``]],
+    const isConfirmed = await shell.questions.ask({
+      title: damagedWords.question(name),
+      lead: damagedWords.questionLead,
+      facts: [[damagedWords.file, `\`${path}\``]],
       cancelTitle: words.common.cancel,
-      confirmTitle: text.go,
+      confirmTitle: damagedWords.go,
       danger: true,
     });
-    if (agreed) await shell.attempt(shell.client.call('damaged.remove', { path }));
+    if (isConfirmed) await shell.attempt(shell.client.call('damaged.remove', { path }));
   }
 </script>
 
-<Notice kind="warn" title={text.title(file.name)} text={text.text(file.path)}>
-  {#snippet actions()}<Button small onclick={() => void remove(file)}>{text.remove}</Button>{/snippet}
+<Notice kind="warn" title={damagedWords.title(file.name)} text={damagedWords.text(file.path)}>
+  {#snippet actions()}<Button small onclick={() => void remove(file)}>{damagedWords.remove}</Button>{/snippet}
 </Notice>

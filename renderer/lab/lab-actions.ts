@@ -13,15 +13,15 @@ const words = labWords.palette;
 
 /**
  * Builds the command palette's actions for the open lab: those for its nodes and databases, the recipe's actions, and
- * the canvas and dock toggles. In an action, `keys` is its shortcut, and `keywords` holds extra search terms.
- * The run page opens a shell by requesting the id `shell:NODE`, so that id must not change.
+ * the canvas and dock toggles. The run page opens a shell by requesting the id `shell:NODE`, so that id must not
+ * change.
  */
 export function buildLabPaletteActions(
   lab: LabState,
   dock: DockState,
-  tasks: NodeTasks,
+  nodeTasks: NodeTasks,
   recipeActions: ActionTasks,
-  open: { openShell(node: string): void; openLogs(node: string): void; openUpload(node: string): void },
+  openers: { openShell(node: string): void; openLogs(node: string): void; openUpload(node: string): void },
 ): readonly PaletteAction[] {
   const view = lab.liveView;
   if (view === null) return [];
@@ -36,7 +36,7 @@ export function buildLabPaletteActions(
         title: words.shell(name),
         group: name,
         keys: formatShortcut('node', 'shell'),
-        run: () => open.openShell(name),
+        run: () => openers.openShell(name),
       },
       {
         id: `select:${name}`,
@@ -44,18 +44,18 @@ export function buildLabPaletteActions(
         group: name,
         run: () => lab.selectNode(name),
       },
-      { id: `logs:${name}`, title: dockWords.showLogs(name), group: name, run: () => open.openLogs(name) },
+      { id: `logs:${name}`, title: dockWords.showLogs(name), group: name, run: () => openers.openLogs(name) },
       ...(node.state === 'running'
         ? [
             {
               id: `upload:${name}`,
               title: `${labWords.upload.title(name)}…`,
               group: name,
-              run: () => open.openUpload(name),
+              run: () => openers.openUpload(name),
             },
           ]
         : []),
-      ...tasks.listPaletteItems(name).map((item): PaletteAction => ({
+      ...nodeTasks.listPaletteItems(name).map((item): PaletteAction => ({
         id: `${item.id}:${name}`,
         title: item.title,
         group: leadershipNote === null ? name : `${name}, ${leadershipNote}`,
@@ -70,8 +70,10 @@ export function buildLabPaletteActions(
     group: words.groups.databases,
     run: () => lab.selectDatabase(database.id),
   }));
+  const toggleableLayers = lab.canvas === 'cluster' ? listCanvasLayers(view, lab.recipe) : [];
+  const isDockSplit = dock.tabs.right !== null;
   const screenActions: readonly PaletteAction[] = [
-    ...(lab.canvas === 'cluster' ? listCanvasLayers(view, lab.recipe) : []).map(([layer, title]): PaletteAction => ({
+    ...toggleableLayers.map(([layer, title]): PaletteAction => ({
       id: `layer:${layer}`,
       title: (lab.layers[layer] ? words.hide : words.show)(words.layer(title)),
       group: words.groups.canvas,
@@ -113,7 +115,7 @@ export function buildLabPaletteActions(
     },
     {
       id: 'dock:split',
-      title: dock.tabs.right === null ? words.split : words.join,
+      title: isDockSplit ? words.join : words.split,
       group: words.groups.dock,
       run: () => dock.split(runningNodes),
     },
@@ -138,7 +140,7 @@ export function buildLabPaletteActions(
             title: words.addNode,
             group: view.name,
             keys: formatShortcut('lab', 'addNode'),
-            run: () => void tasks.addMember(),
+            run: () => void nodeTasks.addMember(),
           },
         ]
       : [];

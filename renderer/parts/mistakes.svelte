@@ -12,14 +12,14 @@
 
 <!-- A list of validation errors or warnings in files, each with its position and its fix. -->
 <ol>
-  {#each problems as { file, line, column, message, fix = '' }, at (at)}
-    {@const [sentence = '', ...lines] = fix.split('\n')}
+  {#each problems as { file, line, column, message, fix = '' }, index (index)}
+    {@const [fixSentence = '', ...fixExampleLines] = fix.split('\n')}
     <li>
       <Mark {kind} size={16} />
       <code class="place">{file}:{line}:{column}</code>
       <div>
-        <RichText text={`${message} ${sentence}`} />
-        {#if lines.length > 0}<pre>{lines.join('\n')}</pre>{/if}
+        <RichText text={`${message} ${fixSentence}`} />
+        {#if fixExampleLines.length > 0}<pre>{fixExampleLines.join('\n')}</pre>{/if}
       </div>
     </li>
   {/each}

@@ -5,16 +5,16 @@
 export class RunDurationStore {
   constructor(private readonly storage: Pick<Storage, 'getItem' | 'setItem'>) {}
 
-  get(kind: string, recipe: string, nodes: number): number | null {
-    const stored = Number(this.storage.getItem(getStorageKey(kind, recipe, nodes)));
+  get(kind: string, recipe: string, nodeCount: number): number | null {
+    const stored = Number(this.storage.getItem(getStorageKey(kind, recipe, nodeCount)));
     return Number.isFinite(stored) && stored > 0 ? stored : null;
   }
 
-  set(kind: string, recipe: string, nodes: number, ms: number): void {
-    this.storage.setItem(getStorageKey(kind, recipe, nodes), String(Math.round(ms)));
+  set(kind: string, recipe: string, nodeCount: number, durationMs: number): void {
+    this.storage.setItem(getStorageKey(kind, recipe, nodeCount), String(Math.round(durationMs)));
   }
 }
 
-function getStorageKey(kind: string, recipe: string, nodes: number): string {
-  return `quorate.took.${kind}.${recipe}.${nodes}`;
+function getStorageKey(kind: string, recipe: string, nodeCount: number): string {
+  return `quorate.took.${kind}.${recipe}.${nodeCount}`;
 }

@@ -10,8 +10,8 @@
   import { getWalkthrough } from './context.ts';
 
   /**
-   * A `quorate` command in a walkthrough step, with a button that runs it. Nodes do not have Quorate, so the command
-   * cannot be typed there, and is shown as a description of its effect.
+   * A `quorate` command in a walkthrough step. Quorate is not installed in the nodes, so the user cannot type it in a
+   * terminal. It is shown as a description of its effect, with a button that runs it.
    */
   interface Props {
     command: CommandBlock;
@@ -19,33 +19,35 @@
   }
   let { command, action }: Props = $props();
   const walkthrough = getWalkthrough();
-  const text = words.walkthrough;
+  const walkthroughWords = words.walkthrough;
 
-  const view = $derived(walkthrough.view?.commands[command.id]);
-  const progress = $derived(view?.state ?? 'todo');
+  const commandStatus = $derived(walkthrough.view?.commands[command.id]);
+  const progress = $derived(commandStatus?.state ?? 'todo');
   const title = $derived(walkthrough.getActionTitle(action));
-  const verb = $derived(progress === 'failed' ? text.tryAgain : text.act);
-  const label = $derived(progress === 'done' ? text.ran : `${verb}${walkthrough.needsConfirmation(action) ? '…' : ''}`);
+  const runLabel = $derived(progress === 'failed' ? walkthroughWords.tryAgain : walkthroughWords.act);
+  const confirmationSuffix = $derived(walkthrough.needsConfirmation(action) ? '…' : '');
+  const buttonLabel = $derived(progress === 'done' ? walkthroughWords.ran : `${runLabel}${confirmationSuffix}`);
+  const isExpectedToFail = $derived(command.fails);
 </script>
 
 <div class="action" data-state={progress}>
   <div class="head">
     {#if progress === 'todo'}<Icon icon={Zap} />
-    {:else if progress === 'running'}<Mark kind="run" name={text.running} />
-    {:else if progress === 'done'}<Mark kind={command.fails ? 'stopped' : 'ok'} />
-    {:else}<Mark kind="danger" name={text.commandFailed} />{/if}
+    {:else if progress === 'running'}<Mark kind="run" name={walkthroughWords.running} />
+    {:else if progress === 'done'}<Mark kind={isExpectedToFail ? 'stopped' : 'ok'} />
+    {:else}<Mark kind="danger" name={walkthroughWords.commandFailed} />{/if}
     <b class="grow"><Unbroken text={title} /></b>
     <Button
       small
       busy={progress === 'running'}
       disabled={walkthrough.isWorking || progress === 'done'}
-      aria-label="{label.replace('…', '')}: {title}"
+      aria-label="{buttonLabel.replace('…', '')}: {title}"
       onclick={() => void walkthrough.run(command)}
     >
-      {label}
+      {buttonLabel}
     </Button>
   </div>
-  {#if view !== undefined}<CommandOutcome {view} fails={command.fails} />{/if}
+  {#if commandStatus !== undefined}<CommandOutcome view={commandStatus} fails={isExpectedToFail} />{/if}
 </div>
 
 <style>

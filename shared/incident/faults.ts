@@ -26,11 +26,14 @@ export interface IncidentFault {
   readonly nodes: readonly string[];
   /** What is wrong now, e.g. `node-1 is down`. */
   readonly state: string;
-  /** What happened, e.g. `node-1 was killed`. For a fault that only a warning shows, that is usually its state. */
+  /**
+   * What happened, e.g. `node-1 was killed`. For a fault that only a warning shows, this is usually the same as
+   * `stateText`.
+   */
   readonly happened: string;
   /** Null if its beginning was not observed. */
   readonly at: Millis | null;
-  /** The warnings that explain it. */
+  /** The warnings that report the fault itself. */
   readonly causes: readonly Warning[];
 }
 
@@ -64,26 +67,25 @@ const maxUngroupedNodes = 3;
  * Derives a lab's faults, and separates them from the warnings that only follow from them. A warning is one of three
  * kinds:
  * - An *effect* (`effectCodes`) can follow from any fault, e.g. a lost quorum.
- * - A *symptom* (`isLinkSymptom`) is what servers report about each other, e.g. that a peer is unreachable.
+ * - A *symptom* (`isLinkSymptom`) is what one server reports about another, e.g. that it is unreachable.
  * - Any other warning is a *cause*.
  *
  * First, the nodes that are down and the faulty links become faults. Then the warnings that these faults explain are
- * set aside. The root causes among the other warnings become faults too. The result's `effects` has the explained
- * warnings of all three kinds.
+ * set aside. The root causes among the other warnings become faults too.
  * @param events the lab's events, oldest first. They supply the times of faults, and show which primary of a split
  *   brain is the new one
  */
 export function analyseFaults(lab: FaultInput, events: readonly LabEvent[]): FaultAnalysis {
-  // While a snapshot pauses the nodes (`saving`), use their states from before it, because that pause is no fault.
+  // A snapshot pauses the nodes, which is no fault. So while one is being saved, use the nodes' earlier states.
   const nodes = lab.saving === undefined ? lab.nodes : (lab.saving.before?.nodes ?? []);
   const pastEvents = events.filter((event) => getEventTime(event) <= lab.at);
-  const faultsOfNodes = nodeFaults(nodes, lab.warnings, (name) => {
+  const faultsOfNodes = buildNodeFaults(nodes, lab.warnings, (name) => {
     const cut = pastEvents.findLast(
       ({ type, action, actor_name }) => type === 'node' && action === 'cut' && actor_name === name,
     );
     return cut === undefined ? null : getEventTime(cut);
   });
-  const faultsOfLinks = linkFaults(lab, pastEvents);
+  const faultsOfLinks = buildLinkFaults(lab, pastEvents);
   const nodeAndLinkFaults = [...faultsOfNodes, ...faultsOfLinks];
   const downNodes = faultsOfNodes.flatMap((fault) => fault.nodes);
   // `node/away` only repeats that a node is down.
@@ -94,24 +96,24 @@ export function analyseFaults(lab: FaultInput, events: readonly LabEvent[]): Fau
     [node ?? '', ...peers].some((one) => downNodes.includes(one));
   const isStoppedByManager = ({ code }: Warning) => code === 'replica/stopped' && lab.databases.some(stopsAllServers);
   // Split brain and disk faults are always faults of their own.
-  const isEffectOfKnownFault = (warning: Warning) =>
+  const followsFromKnownFault = (warning: Warning) =>
     !['database/split', 'disk/fault'].includes(warning.code) &&
     (isAboutDownNode(warning) ||
       (nodeAndLinkFaults.length > 0 && (isLinkSymptom(warning) || isStoppedByManager(warning))));
-  const unexplainedWarnings = unassignedWarnings.filter((warning) => !isEffectOfKnownFault(warning));
-  const roots = rootCauses(unexplainedWarnings, nodeAndLinkFaults.length > 0);
+  const unexplainedWarnings = unassignedWarnings.filter((warning) => !followsFromKnownFault(warning));
+  const rootWarnings = findRootWarnings(unexplainedWarnings, nodeAndLinkFaults.length > 0);
   return {
-    faults: [...nodeAndLinkFaults, ...warningFaults(roots, lab, pastEvents)].toSorted(
+    faults: [...nodeAndLinkFaults, ...buildWarningFaults(rootWarnings, lab, pastEvents)].toSorted(
       // Faults without a time come last. Two of those give NaN, which `|| 0` turns into a tie.
       (a, b) => (a.at ?? Infinity) - (b.at ?? Infinity) || 0,
     ),
-    effects: unassignedWarnings.filter((warning) => !roots.includes(warning)),
+    effects: unassignedWarnings.filter((warning) => !rootWarnings.includes(warning)),
   };
 }
 
 /**
- * Whether this "database" is the membership of a failover manager (Pacemaker) that has lost its quorum, and therefore
- * stops the servers that it runs.
+ * Whether this is the cluster of a failover manager (Pacemaker, which the view lists as a database) that has lost its
+ * quorum, and therefore stops the servers that it runs.
  */
 const stopsAllServers = (group: DatabaseView): boolean =>
   group.traits.needsAllLinks === true && group.withoutQuorum === undefined && getTally(group).state === 'lost';
@@ -119,9 +121,9 @@ const stopsAllServers = (group: DatabaseView): boolean =>
 /**
  * Returns the warnings that no other warning explains: the causes if there are any, or else the symptoms, or else the
  * effects.
- * @param hasKnownFault a node is lost or a link has a fault, which can explain every symptom and effect
+ * @param hasKnownFault whether a node is down or a link has a fault. That can explain every symptom and effect
  */
-function rootCauses(warnings: readonly Warning[], hasKnownFault: boolean): readonly Warning[] {
+function findRootWarnings(warnings: readonly Warning[], hasKnownFault: boolean): readonly Warning[] {
   const causesAndSymptoms = warnings.filter(({ code }) => !effectCodes.includes(code));
   const causes = causesAndSymptoms.filter((warning) => !isLinkSymptom(warning));
   if (hasKnownFault) return causes;
@@ -149,15 +151,15 @@ export const isAftermath = ({ kind, causes }: IncidentFault): boolean =>
 
 /**
  * Describes what is wrong with a member, as a state (`is paused`) and as an event (`was paused`). Returns null if
- * nothing is wrong, or if the node is not a member (`outside`).
- * @param count the number of nodes that the phrases are about, for singular or plural
+ * nothing is wrong, or if the node is not a member.
+ * @param nodeCount the number of nodes that the phrases are about, for singular or plural
  */
 function describeNodeFault(
-  { state, cut, outside, ended }: NodeView,
-  count = 1,
+  { state, cut, outside: isNonMember, ended }: NodeView,
+  nodeCount = 1,
 ): Pick<IncidentFault, 'state' | 'happened'> | null {
-  const [is, was] = [plural(count, 'is', 'are'), plural(count, 'was', 'were')];
-  if (outside === true) return null;
+  const [is, was] = [plural(nodeCount, 'is', 'are'), plural(nodeCount, 'was', 'were')];
+  if (isNonMember === true) return null;
   if (state === 'paused') return { state: `${is} paused`, happened: `${was} paused` };
   if (state === 'running' && cut) return { state: `${is} disconnected`, happened: `${was} disconnected` };
   if (state !== 'stopped') return null;
@@ -169,12 +171,12 @@ function describeNodeFault(
 
 /**
  * Builds a fault for each member that is stopped, paused or cut. Many such members are grouped by what happened.
- * @param cutAt returns when a node was cut, if that is known
+ * @param findCutTime returns when a node was cut, if that is known
  */
-function nodeFaults(
+function buildNodeFaults(
   nodes: readonly NodeView[],
   warnings: readonly Warning[],
-  cutAt: (node: string) => Millis | null,
+  findCutTime: (node: string) => Millis | null,
 ): readonly IncidentFault[] {
   const downNodes = nodes.filter((node) => describeNodeFault(node) !== null);
   const groups = groupBy(downNodes, (node) =>
@@ -191,7 +193,7 @@ function nodeFaults(
         nodes: names,
         state: `${formatNodeList(names)} ${description.state}`,
         happened: `${formatNodeList(names)} ${description.happened}`,
-        at: first.state === 'running' ? cutAt(first.name) : first.since,
+        at: first.state === 'running' ? findCutTime(first.name) : first.since,
         causes: warnings.filter(({ code, node }) => code === 'node/out-of-memory' && names.includes(node ?? '')),
       },
     ];
@@ -199,14 +201,15 @@ function nodeFaults(
 }
 
 /** Builds a fault for each warning about links. All of these faults are dated by the last change of links. */
-function linkFaults(lab: FaultInput, events: readonly LabEvent[]): readonly IncidentFault[] {
+function buildLinkFaults(lab: FaultInput, events: readonly LabEvent[]): readonly IncidentFault[] {
   const warnings = lab.warnings.filter(({ code }) => code === 'link/cut' || code === 'link/slow');
   if (warnings.length === 0) return [];
   const change = dropRepeatedLinkEvents(events).findLast(({ type, action }) => type === 'link' && action === 'change');
   const hasOneCutWarning = warnings.filter(({ code }) => code === 'link/cut').length === 1;
   const cutTopology = hasOneCutWarning ? describeCutTopology(lab) : null;
   return warnings.map((warning, index) => {
-    const [isCut, message] = [warning.code === 'link/cut', warning.message.replace(/\.$/, '')];
+    const isCut = warning.code === 'link/cut';
+    const message = warning.message.replace(/\.$/, '');
     const shortState = isCut ? 'Links are cut' : 'Links are bad';
     return {
       key: `links ${index}`,
@@ -228,14 +231,14 @@ function describeCutTopology(lab: FaultInput): string | null {
   const overview = buildLinkOverview(lab);
   const { sides, ring, otherFaults } = overview;
   if (ring !== undefined) return `Links were cut to a ring of ${ring.length} nodes`;
-  if (sides === null || otherFaults.some(({ loss }) => loss === 100)) return null;
-  return sides.groups.length > 2 || sides.bridges.length > 0
-    ? summariseLinkOverview({ ...overview, otherFaults: [] })
-    : null;
+  if (sides === null) return null;
+  const hasOtherCuts = otherFaults.some(({ loss }) => loss === 100);
+  const isComplex = sides.groups.length > 2 || sides.bridges.length > 0;
+  return isComplex && !hasOtherCuts ? summariseLinkOverview({ ...overview, otherFaults: [] }) : null;
 }
 
 /** Groups the warnings about one node into one fault, e.g. a full disk that each of its databases reports. */
-function warningFaults(
+function buildWarningFaults(
   warnings: readonly Warning[],
   { databases }: FaultInput,
   events: readonly LabEvent[],
@@ -245,14 +248,15 @@ function warningFaults(
     const [first] = causes;
     const { node, code } = first;
     const database = databases.find(({ id }) => id === first.database);
-    const [state, sentence] = [summariseWarning(first, databases), getFirstSentence(first)];
+    const summary = summariseWarning(first, databases);
+    const sentence = getFirstSentence(first);
     const genericState = `${node ?? database?.short ?? 'The lab'} has a problem`;
     return {
       key: getKey(first),
       kind: 'warning',
       nodes: node === undefined ? [] : [node],
-      state: state ?? (sentence.length <= maxStateLength ? sentence : genericState),
-      happened: state ?? sentence,
+      state: summary ?? (sentence.length <= maxStateLength ? sentence : genericState),
+      happened: summary ?? sentence,
       at: null,
       causes,
       ...(code === 'database/split' && database !== undefined && describeSplit(database, events)),

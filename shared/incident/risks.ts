@@ -10,13 +10,15 @@ import { getQuorum } from '../verdict/quorum.ts';
  * Lists what can still go wrong in a lab that has a fault, a sentence each: first the risks to the data, then the risk
  * that writes stop.
  */
-export function listIncidentRisks(lab: VerdictInput, { expendable }: Verdict): readonly string[] {
-  const dataRiskSentences = lab.databases.filter((one) => !hasVotes(one)).flatMap(dataRisks);
+export function listIncidentRisks(lab: VerdictInput, { expendable: expendableNodes }: Verdict): readonly string[] {
+  const dataRiskSentences = lab.databases.filter((one) => !hasVotes(one)).flatMap(listDataRisks);
   const essentialNodes = lab.nodes
-    .filter(({ state, cut, outside }) => state === 'running' && cut !== true && outside !== true)
+    .filter(({ state, cut, outside: isNonMember }) => state === 'running' && cut !== true && isNonMember !== true)
     .map(({ name }) => name)
-    .filter((name) => !expendable.includes(name));
-  const isFragile = essentialNodes.length > 0 && lab.saving === undefined && canWrite(lab, []).can;
+    .filter((name) => !expendableNodes.includes(name));
+  const isSavingSnapshot = lab.saving !== undefined;
+  const noFurtherFailures: readonly string[] = [];
+  const isFragile = essentialNodes.length > 0 && !isSavingSnapshot && canWrite(lab, noFurtherFailures).can;
   return [
     ...new Set(dataRiskSentences),
     ...(isFragile ? [`Writes can stop if ${formatNodeList(essentialNodes, 'or')} fails.`] : []),
@@ -24,7 +26,7 @@ export function listIncidentRisks(lab: VerdictInput, { expendable }: Verdict): r
 }
 
 /** Describes the risk to a database without elections: split brain, or a primary that no standby could replace. */
-function dataRisks(database: DatabaseView): readonly string[] {
+function listDataRisks(database: DatabaseView): readonly string[] {
   const { leaders, members } = getQuorum(database);
   const [leader] = leaders;
   if (leaders.length > 1) return [`${formatList(leaders)} each take writes. Only those of one can be kept.`];

@@ -20,31 +20,30 @@ export interface Quorum extends Tally {
 export interface Tally {
   readonly state: QuorumState;
   /**
-   * Whether the database has votes. If not, `voters` and `needed` are 0, and the lists below contain the nodes with
-   * replicas.
+   * Whether the database elects its leader by votes. If not, `voters` and `needed` are 0, and `voting` and `members`
+   * treat each replica as a voter.
    */
   readonly votes: boolean;
   /** Number of servers with a vote, from the most reliable list of servers. 0 while unknown. */
   readonly voters: number;
-  /** floor(voters / 2) + 1 */
+  /** The number of voters that make a majority: floor(voters / 2) + 1. */
   readonly needed: number;
-  /** Number of voters that respond, are connected to each other, and are not impaired. */
+  /** The number of working voters: they respond, are connected to each other, and are not impaired. */
   readonly answering: number;
   /** The leader. If several nodes claim to lead, the one with the newest term, then the newest response. */
   readonly leader: string | null;
-  /** The nodes that accept writes: the leader, or all active replicas. */
+  /** The nodes that act as leaders: the elected leader or, without votes, all active replicas. */
   readonly leaders: readonly string[];
   /** In a split brain: the `leaders` that acknowledge no write. Missing if all do. */
   readonly waiting?: readonly string[];
   /** The newest term of all voters. */
   readonly term: number | null;
-  /** The nodes that are counted in `answering`. */
+  /** The nodes of the working voters. */
   readonly voting: readonly string[];
-  /** Why voters that respond are not counted, one sentence each. */
+  /** One sentence for each voter that responds but does not work, with the reason. */
   readonly impaired: readonly string[];
   /**
-   * The nodes with a vote, responding or not. There can be fewer than `voters`, because a server may not belong
-   * to a node of the lab.
+   * The nodes of all voters, working or not. There can be fewer than `voters`, because a voter may be outside the lab.
    */
   readonly members: readonly string[];
   /** Whether the first response of a voter is still missing, so that nothing can be concluded yet. */

@@ -9,17 +9,16 @@ import { openPipe, describeFsError, type ByteOutput } from '../special-files.ts'
 
 /**
  * Checks that the output file of a capture can be written, and returns a function that opens it. The cases are:
- * - A named pipe is opened at once, when it has a reader.
+ * - A named pipe is opened right here, after waiting for a reader.
  * - A device or a new file is written directly. A new file is readable only by the user, since packets can contain
  *   passwords.
  * - An existing file is replaced only if the capture succeeds. Until then the packets go to a `.part` file beside it.
- * @param onWait called if the path is a named pipe that has no reader yet
  * @throws LabError 'input/invalid'
  */
 export async function prepareCaptureFile(
   path: string,
   signal: AbortSignal,
-  onWait: () => void,
+  onWaitingForPipeReader: () => void,
 ): Promise<() => Promise<ByteOutput>> {
   const throwInvalidPath = (thrown: unknown): never => {
     throw thrown instanceof LabError || signal.aborted ? thrown : createWriteError(path, thrown, 'input/invalid');
@@ -33,15 +32,16 @@ export async function prepareCaptureFile(
     });
     if (stats?.isDirectory() === true) throw new Error('it is a folder');
     if (stats?.isFIFO() === true) {
-      const output = await openPipe(path, signal, onWait);
+      const output = await openPipe(path, signal, onWaitingForPipeReader);
       return () => Promise.resolve(output);
     }
-    if (stats !== null) await access(path, constants.W_OK);
-    // A device, such as /dev/null, is written directly.
-    if (stats?.isFile() === false) return () => openFile(path, path).catch(throwInvalidPath);
-    const realPath = stats === null ? path : await realpath(path);
+    const isNewFile = stats === null;
+    const isDevice = stats?.isFile() === false;
+    if (!isNewFile) await access(path, constants.W_OK);
+    if (isDevice) return () => openFile(path, path).catch(throwInvalidPath);
+    const realPath = isNewFile ? path : await realpath(path);
     await access(dirname(realPath), constants.W_OK);
-    if (stats === null) return () => openFile(path, realPath).catch(throwInvalidPath);
+    if (isNewFile) return () => openFile(path, realPath).catch(throwInvalidPath);
     return () => openFile(`${realPath}.${randomUUID().slice(0, 8)}.part`, realPath).catch(throwInvalidPath);
   };
   return checkAndCreateOpener().catch(throwInvalidPath);
@@ -67,13 +67,10 @@ async function openFile(writePath: string, targetPath: string): Promise<ByteOutp
   };
 }
 
-/**
- * Moves the finished file at `writePath` over the file at `path`. `FileDrafts` manages such temporary files: `adopt`
- * registers one, `commit` moves it into place, and `close` cleans up.
- */
-function replaceFile(path: string, writePath: string): Promise<void> {
+/** Moves the finished temporary file at `writePath` over the file at `targetPath`. */
+function replaceFile(targetPath: string, writePath: string): Promise<void> {
   const drafts = new FileDrafts();
-  drafts.adopt(Buffer.from(writePath), Buffer.from(path));
+  drafts.adopt(Buffer.from(writePath), Buffer.from(targetPath));
   return Promise.resolve()
     .then(() => drafts.commit())
     .finally(() => drafts.close());

@@ -22,8 +22,9 @@ export async function fetchLabSummaries(cli: CliContext): Promise<readonly LabSu
  * does not know them. Returns null if the lab was destroyed in the meantime.
  */
 async function addVerdict(cli: CliContext, lab: LabSummary): Promise<ObservedLab | null> {
-  const labWithoutQueries = { ...lab, verdict: summariseVerdict(lab) };
-  if (!lab.nodes.some(({ state }) => state === 'running' || state === 'paused')) return labWithoutQueries;
+  const unqueriedLab = { ...lab, verdict: summariseVerdict(lab) };
+  const hasNodesToQuery = lab.nodes.some(({ state }) => state === 'running' || state === 'paused');
+  if (!hasNodesToQuery) return unqueriedLab;
   try {
     const view = await cli.client.call('lab.inspect', { lab: lab.name, usage: false }, cli.signal);
     return { ...lab, state: view.state, verdict: summariseVerdict(view) };
@@ -31,7 +32,7 @@ async function addVerdict(cli: CliContext, lab: LabSummary): Promise<ObservedLab
     const { code } = toWireError(thrown);
     if (code === 'input/unknown') return null;
     // If this lab's engine is unreachable, the labs on other engines are still shown.
-    if (code === 'engine/unreachable') return labWithoutQueries;
+    if (code === 'engine/unreachable') return unqueriedLab;
     throw thrown;
   }
 }
@@ -44,9 +45,9 @@ export async function runListCommand(cli: CliContext): Promise<void> {
   const summaries = await fetchLabSummaries(cli);
   const formatRows = (labs: readonly LabRow[]) => formatLabTable(labs, !isNarrow(cli.stdout));
   const rowsSoFar: (LabRow | null)[] = [...summaries];
-  // A draft is a provisional table that the terminal shows until the result is complete. Passing an empty list erases
-  // the draft.
+  // Shows a provisional table, which the next call replaces.
   const showDraft = cli.json ? () => undefined : createDraftWriter(cli.stdout);
+  const eraseDraft = () => showDraft([]);
   const observeAndRedraw = async (lab: LabSummary, index: number) => {
     const observedLab = await addVerdict(cli, lab);
     rowsSoFar[index] = observedLab;
@@ -54,11 +55,11 @@ export async function runListCommand(cli: CliContext): Promise<void> {
     return observedLab;
   };
   showDraft(formatRows(summaries));
-  const pending = summaries.map(observeAndRedraw);
+  const observations = summaries.map(observeAndRedraw);
   // After Ctrl+C or an error, the provisional table stays on the screen.
-  await waitForAll(pending);
-  const labs = (await Promise.all(pending)).filter((lab) => lab !== null);
-  showDraft([]);
+  await waitForAll(observations);
+  const labs = (await Promise.all(observations)).filter((lab) => lab !== null);
+  eraseDraft();
   printResult(cli, 'list', labs, () => formatRows(labs));
 }
 
@@ -107,11 +108,14 @@ function formatHeadlineCell({ nodes, verdict }: LabRow): string {
     (idleState) => nodes.length > 0 && nodes.every(({ state }) => state === idleState),
   );
   if (commonIdleState !== undefined) return `${text} (all nodes are ${commonIdleState})`;
-  return margin > 0 && !healthy ? `${text} (not healthy)` : text;
+  const canLoseNode = margin > 0;
+  return canLoseNode && !healthy ? `${text} (not healthy)` : text;
 }
 
 /** Returns the RUNNING and STATE columns. Both are unknown while the lab's engine does not respond. */
 function formatStateCells({ nodes, state, verdict }: LabRow): readonly string[] {
   if (nodes.length > 0 && nodes.every((node) => node.state === 'unreachable')) return ['?', 'unreachable'];
-  return [String(nodes.filter((node) => node.state === 'running').length), verdict === undefined ? '…' : state];
+  const runningCount = nodes.filter((node) => node.state === 'running').length;
+  const isPending = verdict === undefined;
+  return [String(runningCount), isPending ? '…' : state];
 }

@@ -25,9 +25,9 @@ export const unknownCause = (suggestions = ''): Advice => ({
 });
 
 /** Returns the advice of the first known cause that matches the quoted error, together with the quote. */
-export function explainError(quote: Quote | null, known: readonly KnownCause[], reason?: ErrorReason): Advice {
+export function explainError(quote: Quote | null, knownCauses: readonly KnownCause[], reason?: ErrorReason): Advice {
   if (quote === null) return unknownCause();
-  for (const cause of known) {
+  for (const cause of knownCauses) {
     if ('reason' in cause) {
       if (cause.reason === reason) return { ...cause.advice(), quote };
       continue;

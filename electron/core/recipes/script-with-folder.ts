@@ -10,25 +10,25 @@ export interface NodeScript {
 }
 
 /**
- * Builds a command that unpacks an archive into a temporary folder, and runs a script with that folder as `$file`. The
- * folder is removed when the command exits, even if Quorate is killed.
- * @param name the archive's name on screens
+ * Builds a command that unpacks an archive into a temporary folder, and runs a script with the path of that folder in
+ * `$file`. The folder is removed when the command exits, even if Quorate is killed.
+ * @param archiveName the name that users see
  * @param archive a gzipped tar file
  */
 export function scriptWithFolderCommand(
   node: string,
   { script, asUser = [], environment }: NodeScript,
-  name: string,
+  archiveName: string,
   archive: Buffer,
 ): NodeCommand {
-  // The wrapper first defines the script as the shell function `own`, so that the script stays visible where screens
-  // truncate the command. It then creates the folder, unpacks the archive from standard input, and calls `own`.
+  // The wrapper defines the script as the shell function `own`, unpacks the archive from standard input, and calls that
+  // function. The script comes first, so that it stays visible where a screen truncates the command.
   const wrapper = `own() (\n${script.trim()}\n)
 folder=$(mktemp -d -p /var/tmp quorate-data.XXXXXX); trap 'rm -rf "$folder"' EXIT; export file=$folder/file
 mkdir "$file"; base64 -d | tar -xzm --no-same-owner -C "$file"; own </dev/null`;
   return {
     ...on(node, ...asUser, 'bash', '-eu', '-o', 'pipefail', '-c', wrapper),
     ...(environment && { environment }),
-    input: { name, text: archive.toString('base64') },
+    input: { name: archiveName, text: archive.toString('base64') },
   };
 }

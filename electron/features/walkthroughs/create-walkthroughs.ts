@@ -26,17 +26,17 @@ export function createWalkthroughs(dependencies: {
   readonly terminals: LabShells;
 }): Walkthroughs {
   const { labs, recipes } = dependencies;
-  const findLabRequest = async (lab: string) => {
+  const findLabRequest = async (labName: string) => {
     try {
-      return readRequestOrGuess(lab, await labs.find(lab));
+      return readRequestOrGuess(labName, await labs.find(labName));
     } catch (error) {
       if (error instanceof LabError && error.code === 'input/unknown') return null;
       throw error;
     }
   };
-  const folder = getStateFolder(thisHost());
-  const progress = new ProgressStore(join(folder, 'walkthroughs.json'));
-  const fileStore = new WalkthroughFileStore(join(folder, 'walkthroughs'));
+  const stateFolder = getStateFolder(thisHost());
+  const progress = new ProgressStore(join(stateFolder, 'walkthroughs.json'));
+  const fileStore = new WalkthroughFileStore(join(stateFolder, 'walkthroughs'));
   return new Walkthroughs({
     ...dependencies,
     files: new WalkthroughFiles(recipes),

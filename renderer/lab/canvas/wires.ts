@@ -5,10 +5,7 @@ import { getArcDepth, getBusOffset, type CanvasLayout, type WorldPoint } from '.
 /** Formats a coordinate for an SVG path, rounded to one decimal. */
 const coord = (value: number): string => String(Math.round(value * 10) / 10);
 
-/**
- * The vertical line from a bus to one node, with a ring at the junction. Like all lines, it ends at the node's centre,
- * where the card hides it.
- */
+/** The vertical line from a bus down to one node. It ends at the node's centre, behind the card. */
 export interface BusDrop {
   readonly node: string;
   readonly ring: WorldPoint;
@@ -19,11 +16,11 @@ export interface BusDrop {
 export interface NetworkBus {
   /** The SVG path: a line above each row. Several rows are connected by a trunk at the left. */
   readonly path: string;
-  /** Left end of the first line, for the label above it. */
+  /** The left end of the top line, above which the network's name is drawn. */
   readonly start: WorldPoint;
-  /** Position of a label between two networks, to the right of the first node's line. */
+  /** Where a label that concerns two networks is drawn: on the top line, to the right of the first node's drops. */
   readonly between: WorldPoint;
-  /** The lines to the nodes. Empty if nodes are drawn smaller than cards. */
+  /** Empty if nodes are drawn as tiles or cells. */
   readonly drops: readonly BusDrop[];
 }
 
@@ -31,8 +28,8 @@ export interface NetworkBus {
 export const dropGap = 20;
 
 /**
- * Lists the networks that are drawn as buses (at most two), from the lowest up, which is the management network. The
- * underlay network of the tunnels is not drawn.
+ * Lists the networks that are drawn as buses (at most two), from the bottom up. The management network is at the
+ * bottom. The underlay network of the tunnels is not drawn.
  */
 export function listBusNetworks(networks: readonly NetworkView[]): readonly NetworkView[] {
   const rank = ({ role }: NetworkView): number => (role === 'mgmt' ? 0 : 1);
@@ -44,37 +41,36 @@ export function listBusNetworks(networks: readonly NetworkView[]): readonly Netw
 
 /**
  * Builds the geometry of one network's bus. Each node is connected to the nearest line above it, even if the user moved
- * it.
- * @param index 0 for the lowest network, 1 for the one above it
- * @param busCount the number of networks
+ * the node.
+ * @param busIndex 0 for the lowest bus, 1 for the one above it
  */
 export function buildNetworkBus(
   layout: CanvasLayout,
   positions: ReadonlyMap<string, WorldPoint>,
-  index = 0,
+  busIndex = 0,
   busCount = 1,
 ): NetworkBus {
   const areNodesCards = layout.baseForm === 'card' || layout.baseForm === 'small';
   // Cards get a line above each row. Smaller nodes only get one above the first row.
   const lineYs = (areNodesCards ? layout.rows : layout.rows.slice(0, 1)).map(
-    (y, row) => y - getBusOffset(layout.baseForm, index, row) - (layout.linkRouting?.busLift ?? 0),
+    (y, row) => y - getBusOffset(layout.baseForm, busIndex, row) - (layout.linkRouting?.busLift ?? 0),
   );
-  const xs = [...positions.values()].map((at) => at.x);
+  const xs = [...positions.values()].map((centre) => centre.x);
   const halfNodeWidth = layout.nodeSize.width / 2;
   // With several rows, each bus has a vertical trunk at the left. The trunks of lower buses are further inside.
-  const trunkInset = (busCount - 1 - index) * 8;
+  const trunkInset = (busCount - 1 - busIndex) * 8;
   const defaultLeft = layout.bounds.x + (lineYs.length > 1 ? 4 + trunkInset : sideMargin);
   const left = Math.min(defaultLeft, ...xs.map((x) => x - halfNodeWidth));
   const right = Math.max(layout.bounds.x + layout.bounds.width - sideMargin, ...xs.map((x) => x + halfNodeWidth));
-  const top = lineYs[0] ?? -getBusOffset(layout.baseForm, index);
+  const top = lineYs[0] ?? -getBusOffset(layout.baseForm, busIndex);
   const trunk = lineYs.length > 1 ? `M${coord(left)} ${coord(top)}V${coord(lineYs.at(-1) ?? top)}` : '';
   const path = lineYs.map((y) => `M${coord(left)} ${coord(y)}H${coord(right)}`).join('') + trunk;
   const drops = !areNodesCards
     ? []
-    : [...positions].map(([node, at]) => {
-        const y = lineYs.filter((lineY) => lineY < at.y).at(-1) ?? top;
-        const x = at.x + (layout.linkRouting?.busLineOffsetX ?? 0) + index * dropGap;
-        return { node, ring: { x, y }, path: `M${coord(x)} ${coord(y)}V${coord(at.y)}` };
+    : [...positions].map(([node, centre]) => {
+        const y = lineYs.filter((lineY) => lineY < centre.y).at(-1) ?? top;
+        const x = centre.x + (layout.linkRouting?.busLineOffsetX ?? 0) + busIndex * dropGap;
+        return { node, ring: { x, y }, path: `M${coord(x)} ${coord(y)}V${coord(centre.y)}` };
       });
   const firstNodeCentre = [...positions.values()][0] ?? { x: left, y: top };
   return {
@@ -116,17 +112,17 @@ export function buildTunnelWires(
   tunnels: readonly TunnelView[],
 ): readonly TunnelWire[] {
   const wires = tunnels.flatMap((tunnel): TunnelWire[] => {
-    const a = positions.get(tunnel.from);
-    const b = positions.get(tunnel.to);
-    if (a === undefined || b === undefined) return [];
-    const [from, to] = a.x <= b.x ? [a, b] : [b, a];
+    const fromCentre = positions.get(tunnel.from);
+    const toCentre = positions.get(tunnel.to);
+    if (fromCentre === undefined || toCentre === undefined) return [];
+    const [leftCentre, rightCentre] = fromCentre.x <= toCentre.x ? [fromCentre, toCentre] : [toCentre, fromCentre];
     return [
       {
         key: getTunnelKey(tunnel),
         from: tunnel.from,
         to: tunnel.to,
         state: tunnel.state,
-        ...routeTunnel(layout, from, to),
+        ...routeTunnel(layout, leftCentre, rightCentre),
       },
     ];
   });
@@ -134,26 +130,33 @@ export function buildTunnelWires(
   return wires.sort((one, other) => rank[one.state] - rank[other.state]);
 }
 
-/** Returns the SVG path and the label position of one tunnel. `from` is the centre of the left node. */
-function routeTunnel(layout: CanvasLayout, from: WorldPoint, to: WorldPoint): { path: string; label: WorldPoint } {
-  const columnSpan = (to.x - from.x) / layout.pitch.width;
-  const middle = { x: (from.x + to.x) / 2, y: (from.y + to.y) / 2 };
-  const isDense = layout.baseForm === 'tile' || layout.baseForm === 'cell';
-  const isAcrossRows = Math.abs(from.y - to.y) > 8;
+/** Returns the SVG path and the label position of the tunnel between the centres of two nodes. */
+function routeTunnel(
+  layout: CanvasLayout,
+  leftCentre: WorldPoint,
+  rightCentre: WorldPoint,
+): { path: string; label: WorldPoint } {
+  const columnSpan = (rightCentre.x - leftCentre.x) / layout.pitch.width;
+  const middle = { x: (leftCentre.x + rightCentre.x) / 2, y: (leftCentre.y + rightCentre.y) / 2 };
+  const areNodesCompact = layout.baseForm === 'tile' || layout.baseForm === 'cell';
+  const isAcrossRows = Math.abs(leftCentre.y - rightCentre.y) > 8;
   const areNeighbours = columnSpan < 1.5;
-  if (isDense || isAcrossRows || areNeighbours) {
-    return { path: `M${coord(from.x)} ${coord(from.y)}L${coord(to.x)} ${coord(to.y)}`, label: middle };
+  if (areNodesCompact || isAcrossRows || areNeighbours) {
+    return {
+      path: `M${coord(leftCentre.x)} ${coord(leftCentre.y)}L${coord(rightCentre.x)} ${coord(rightCentre.y)}`,
+      label: middle,
+    };
   }
   const { nodeSize } = layout;
-  const nodeBottom = from.y + nodeSize.height / 2;
+  const nodeBottom = leftCentre.y + nodeSize.height / 2;
   const arcY = nodeBottom + getArcDepth(layout.baseForm, Math.round(columnSpan));
-  const curveWidth = Math.min(108, (to.x - from.x) / 4);
+  const curveWidth = Math.min(108, (rightCentre.x - leftCentre.x) / 4);
   const offsetFromCentre = nodeSize.width * 0.33;
-  const startX = from.x + offsetFromCentre;
-  const endX = to.x - offsetFromCentre;
+  const startX = leftCentre.x + offsetFromCentre;
+  const endX = rightCentre.x - offsetFromCentre;
   // The arc goes down from the left node, curves into a horizontal line, and curves up into the right node.
   const path =
-    `M${coord(startX)} ${coord(from.y)}V${coord(nodeBottom)}C${coord(startX)} ${coord(arcY)} ${coord(startX + curveWidth * 0.45)} ${coord(arcY)} ${coord(startX + curveWidth)} ${coord(arcY)}` +
-    `H${coord(endX - curveWidth)}C${coord(endX - curveWidth * 0.45)} ${coord(arcY)} ${coord(endX)} ${coord(arcY)} ${coord(endX)} ${coord(nodeBottom)}V${coord(to.y)}`;
+    `M${coord(startX)} ${coord(leftCentre.y)}V${coord(nodeBottom)}C${coord(startX)} ${coord(arcY)} ${coord(startX + curveWidth * 0.45)} ${coord(arcY)} ${coord(startX + curveWidth)} ${coord(arcY)}` +
+    `H${coord(endX - curveWidth)}C${coord(endX - curveWidth * 0.45)} ${coord(arcY)} ${coord(endX)} ${coord(arcY)} ${coord(endX)} ${coord(nodeBottom)}V${coord(rightCentre.y)}`;
   return { path, label: { x: startX + curveWidth + 24, y: arcY } };
 }

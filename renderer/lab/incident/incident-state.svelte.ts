@@ -20,9 +20,8 @@ export interface IncidentCardModel extends FaultAnalysis {
 /** Derives the incident (what is wrong) from the displayed view of a lab, and tracks whether its card is folded. */
 export class IncidentState {
   /**
-   * The user's choice to fold or unfold the card, and whether the screen was crowded at that moment. Crowded means that
-   * a terminal, a run or the side panel needs the space. The choice is ignored while the crowding differs from that
-   * moment.
+   * The user's choice to fold or unfold the card. It only applies while the screen is as crowded, or as uncrowded, as
+   * when the user chose.
    */
   #foldChoice = $state.raw<{ readonly isFolded: boolean; readonly whileCrowded: boolean } | null>(null);
 
@@ -32,7 +31,8 @@ export class IncidentState {
     if (view === null || view.concealed === true) return null;
     const verdict = computeVerdict(view, view.at);
     const { faults, effects } = analyseFaults(view, events);
-    const repairs = past.shownTime === null ? this.repairs.listIncidentRepairs(verdict) : [];
+    const isLive = past.shownTime === null;
+    const repairs = isLive ? this.repairs.listIncidentRepairs(verdict) : [];
     if (faults.length + repairs.length === 0) return null;
     return {
       faults,
@@ -46,7 +46,7 @@ export class IncidentState {
     };
   });
 
-  /** @param isCrowded returns whether a terminal, a run or the side panel needs the space. Reactive */
+  /** @param isCrowded a reactive function that returns whether a terminal, a run or the side panel needs the space */
   constructor(
     private readonly lab: LabState,
     private readonly repairs: RepairTasks,
@@ -74,7 +74,8 @@ export class IncidentState {
   }
 
   /**
-   * Forgets the user's choice when the incident ends, so that the next one starts unfolded. Call it in an `$effect`.
+   * Forgets the user's choice when the incident ends, so that the next incident starts with the default. Call it in an
+   * `$effect`.
    */
   readonly forgetChoice = (): void => {
     if (this.incident === null) this.#foldChoice = null;

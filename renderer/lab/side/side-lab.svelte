@@ -32,19 +32,20 @@
   interface Props {
     view: LabView;
     tasks: NodeTasks;
-    /** Finishes an incomplete deploy. `from` is the follow-up action at which to continue, counted from 1. */
-    onFinish: (from?: number) => void;
-    /** How the lab was created: its follow-up actions, and the files (`documents`) that it was created from. */
-    made: LabOrigin;
-    onDocument: (name: string) => void;
+    /** Finishes an incomplete deploy. Follow-ups are numbered from 1. */
+    onFinishDeploy: (firstFollowUpNumber?: number) => void;
+    /** How the lab was created: its follow-ups, and the files that it was created from. */
+    origin: LabOrigin;
+    onOpenDocument: (name: string) => void;
   }
-  let { view, tasks, made, onFinish, onDocument }: Props = $props();
+  let { view, tasks, origin, onFinishDeploy, onOpenDocument }: Props = $props();
 
   const lab = getLab();
   const words = labWords.lab;
+  const isLive = $derived(lab.past.shownTime === null);
   /** Whether the lab can be changed now: no run is in progress here or in another process, and the view is live. */
-  const isIdle = $derived(view.runId === null && !isChangedByOtherProcess(view) && lab.past.shownTime === null);
-  const canRemove = $derived(lab.recipe?.canResize === true && isIdle);
+  const canChangeLab = $derived(view.runId === null && !isChangedByOtherProcess(view) && isLive);
+  const canRemoveMembers = $derived(lab.recipe?.canResize === true && canChangeLab);
   const nodeRows = $derived(
     [...lab.cards.values()].map(({ name, address, incident }) => ({
       key: name,
@@ -57,10 +58,10 @@
     view.networks.map((network): Fact => ({ name: network.title, value: network.subnet, aside: network.name })),
   );
   const chassisFacts = $derived(
-    view.logical.chassis.map((entry): Fact => ({
-      name: entry.hostname === '' ? entry.name : entry.hostname,
-      value: entry.encapIp,
-      aside: entry.encapType,
+    view.logical.chassis.map((chassis): Fact => ({
+      name: chassis.hostname === '' ? chassis.name : chassis.hostname,
+      value: chassis.encapIp,
+      aside: chassis.encapType,
     })),
   );
 </script>
@@ -70,8 +71,8 @@
   note={isClusterUnformed(view) ? words.unformed : words.state[view.state]}
   onClose={() => lab.setLabSelected(false)}
 >
-  {#if view.state === 'incomplete' && isIdle && !made.needsUserChoice}
-    <div class="actions"><Button kind="primary" small onclick={() => onFinish()}>{words.finish}</Button></div>
+  {#if view.state === 'incomplete' && canChangeLab && !origin.needsUserChoice}
+    <div class="actions"><Button kind="primary" small onclick={() => onFinishDeploy()}>{words.finish}</Button></div>
   {/if}
   {#if lab.recipeNotes.problem !== undefined}
     <div class="actions"><Failure error={{ message: lab.recipeNotes.problem }} /></div>
@@ -80,14 +81,14 @@
 
 <BadLinks />
 {#if isClusterUnformed(view)}<Unformed />{/if}
-{#if lab.past.shownTime === null}<FollowUps {made} onContinue={isIdle ? onFinish : null} />{/if}
+{#if isLive}<FollowUps made={origin} onContinue={canChangeLab ? onFinishDeploy : null} />{/if}
 
 {#if view.members.length > 0}
   <Section title={words.members} note={view.members[0]?.source ?? ''}>
     <Members
       members={view.members}
       nodes={view.nodes}
-      onRemove={canRemove ? (member) => void tasks.removeMember(member) : null}
+      onRemove={canRemoveMembers ? (member) => void tasks.removeMember(member) : null}
     />
   </Section>
 {:else}
@@ -104,19 +105,23 @@
 
 <Connections connections={view.connections ?? []} />
 
-<Section title={words.networks} note={String(view.networks.length)} folded><Facts facts={networkFacts} /></Section>
+<Section title={words.networks} note={String(view.networks.length)} startsCollapsed>
+  <Facts facts={networkFacts} />
+</Section>
 
 {#if view.tunnels.length > 0}<Tunnels tunnels={view.tunnels} />{/if}
 
 {#if chassisFacts.length > 0}
-  <Section title={words.chassis} note={logicalWords.chassisSource} folded><Facts facts={chassisFacts} /></Section>
+  <Section title={words.chassis} note={logicalWords.chassisSource} startsCollapsed>
+    <Facts facts={chassisFacts} />
+  </Section>
 {/if}
 
-{#if made.documents.length > 0}
-  <Documents title={lab.recipe?.documents?.title ?? ''} documents={made.documents} onOpen={onDocument} />
+{#if origin.documents.length > 0}
+  <Documents title={lab.recipe?.documents?.title ?? ''} documents={origin.documents} onOpen={onOpenDocument} />
 {/if}
 
-<Settings {view} {made} />
+<Settings {view} made={origin} />
 
 <style>
   .actions {

@@ -20,19 +20,20 @@ export function applyManagerDependencies(
   allDatabases: readonly ReportedDatabase[],
 ): DatabaseView {
   const view = applyFailsafeMode(database, allDatabases);
-  const { outage, ...withoutOutage } = view;
+  const { outage, ...viewWithoutOutage } = view;
   // An outage of the store is not a client outage, since clients do not write to it. The managed primary reports its
   // own outage.
   const isCoordinationStore = allDatabases.some((other) => other.view.promotionNeeds?.includes(view.id) === true);
-  if (isCoordinationStore && outage !== undefined) return withoutOutage;
+  if (isCoordinationStore && outage !== undefined) return viewWithoutOutage;
   const { leader } = getTally(view);
   const failingStore = allDatabases.find(
     (other) => view.promotionNeeds?.includes(other.view.id) && other.view.outage !== undefined,
   );
   if (failingStore === undefined || leader === null) return view;
-  const fails = `${failingStore.view.short} refuses writes, so ${view.promotedBy} can promote nothing`;
-  // Predict that writes fail if the leader is lost.
-  return { ...view, predictions: [...(view.predictions ?? []), { without: [leader], fails }] };
+  const { promotedBy: failoverManager } = view;
+  const failureReason = `${failingStore.view.short} refuses writes, so ${failoverManager} can promote nothing`;
+  const leaderLossPrediction = { without: [leader], fails: failureReason };
+  return { ...view, predictions: [...(view.predictions ?? []), leaderLossPrediction] };
 }
 
 /**
@@ -43,15 +44,16 @@ export function applyManagerDependencies(
  */
 function applyFailsafeMode({ view }: ReportedDatabase, allDatabases: readonly ReportedDatabase[]): DatabaseView {
   const hasLostQuorum = (id: string) =>
-    allDatabases.some((one) => one.view.id === id && getTally(one.view).state === 'lost');
+    allDatabases.some((other) => other.view.id === id && getTally(other.view).state === 'lost');
   const viewsInFailsafe = allDatabases
-    .filter((one) => one.view.promotionNeeds?.some(hasLostQuorum) === true && isInFailsafe(one))
-    .map((one) => one.view);
+    .filter((other) => other.view.promotionNeeds?.some(hasLostQuorum) === true && isInFailsafe(other))
+    .map((other) => other.view);
   const isStoreOfDatabaseInFailsafe = viewsInFailsafe.some(({ promotionNeeds }) => promotionNeeds?.includes(view.id));
   if (isStoreOfDatabaseInFailsafe) return { ...view, withoutQuorum: 'freezes' };
   if (!viewsInFailsafe.includes(view)) return view;
-  const fails = `In failsafe mode, ${view.short} needs every node`;
-  return { ...view, predictions: view.replicas.map(({ node }) => ({ without: [node], fails })) };
+  const failureReason = `In failsafe mode, ${view.short} needs every node`;
+  const nodeLossPredictions = view.replicas.map(({ node }) => ({ without: [node], fails: failureReason }));
+  return { ...view, predictions: nodeLossPredictions };
 }
 
 function isInFailsafe({ view, reports }: ReportedDatabase): boolean {

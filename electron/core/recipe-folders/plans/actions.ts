@@ -41,8 +41,8 @@ export function buildFolderActions(file: RecipeFile): readonly RecipeAction[] {
 
 /**
  * Converts an action declared in `recipe.yaml` to a `RecipeAction`. An action that the guard checks for data loss gets
- * the setting `force`. An action that demotes an old primary gets a caution if the recipe cannot block that primary's
- * writes during the action (`holdWrites`). `warns` announces that caution.
+ * the setting `force`. An action that demotes an old primary shows a caution if the recipe cannot block that primary's
+ * writes meanwhile.
  */
 function toRecipeAction(file: RecipeFile, action: FileAction): RecipeAction {
   const { id, title, help, group, whichNode, settings, needs, loses, repairs } = action;
@@ -52,6 +52,9 @@ function toRecipeAction(file: RecipeFile, action: FileAction): RecipeAction {
     (repairs === 'server' && canStartLoseWrites(file));
   const canForce = isGuarded && settings.every(({ key }) => key !== forceParameter.key);
   const cannotHoldWrites = repairs === 'old primary' && isWriteHoldMissing(file);
+  const isManualPromotion = file.databases.some(({ promote }) => promote === id);
+  // Quorate does not know what the recipe's steps do to an old primary, so it only shows the action's help text.
+  const promotionEffects = { ends: [], also: help };
   return {
     info: {
       id,
@@ -64,10 +67,7 @@ function toRecipeAction(file: RecipeFile, action: FileAction): RecipeAction {
       ...(loses === null ? {} : { loses }),
       ...(cannotHoldWrites && { warns: true }),
       ...(repairs === null ? {} : { repairs }),
-      // Marks the action that a database names as its manual promotion. `ends` is empty because Quorate does not know
-      // whether the recipe's steps demote or kill an old primary. The forecast shows the action's help text instead
-      // (`also`).
-      ...(file.databases.some(({ promote }) => promote === id) ? { promotes: { ends: [], also: help } } : {}),
+      ...(isManualPromotion ? { promotes: promotionEffects } : {}),
     },
     ...(needs === null ? {} : { needs }),
     ...(action.onlyReads ? { onlyReads: true } : {}),
@@ -128,7 +128,7 @@ function promotionSteps(
  * Converts the steps that an action declares to plan steps for the lab's current state. An action on the whole lab has
  * no node of its own, so the first usable member acts as its node, or else any running node.
  * @param leader the node to use as the leader, instead of the observed one
- * @param without the nodes that steps with `on: others`, `on: all` or `on: peer` leave out
+ * @param excludedNodes the nodes that steps with `on: others`, `on: all` or `on: peer` leave out
  * @throws LabError 'input/invalid' if a node that the action needs is not running
  */
 export function planDeclaredSteps(
@@ -142,7 +142,7 @@ export function planDeclaredSteps(
   const reachableMembers = { ...allMembers, usable: allMembers.usable.filter((one) => !without.includes(one)) };
   const node = request.node ?? reachableMembers.usable[0] ?? view.nodes.find(({ state }) => state === 'running')?.name;
   if (node === undefined) throw new LabError('input/invalid', 'No node is running.', { field: 'lab' });
-  const isDown = view.nodes.every(({ name, state }) => name !== node || state !== 'running');
+  const isDown = !isNodeRunningIn(view, node);
   if (isDown && action.steps.some((step) => step.on === 'node')) refuseNotRunning(view, node);
   const members: StepMembers = {
     ...(isDown ? reachableMembers : withMember(reachableMembers, node)),
@@ -172,9 +172,13 @@ function getOtherPrimary(file: RecipeFile, view: LabView, node: string): string 
     (one) => one !== node,
   );
   if (primary !== undefined && secondPrimary === undefined) return primary;
-  const why = primary === undefined ? 'no other node takes writes' : `both ${primary} and ${secondPrimary} take writes`;
-  throw new LabError('input/invalid', `${node} cannot follow, because ${why}.`, { field: 'node' });
+  const reason =
+    primary === undefined ? 'no other node takes writes' : `both ${primary} and ${secondPrimary} take writes`;
+  throw new LabError('input/invalid', `${node} cannot follow, because ${reason}.`, { field: 'node' });
 }
+
+const isNodeRunningIn = (view: LabView, node: string): boolean =>
+  view.nodes.some(({ name, state }) => name === node && state === 'running');
 
 function refuseNotRunning({ name, nodes }: LabView, node: string): never {
   const isPaused = nodes.some((one) => one.name === node && one.state === 'paused');
@@ -186,12 +190,13 @@ function refuseNotRunning({ name, nodes }: LabView, node: string): never {
 
 /** The action that starts the stopped services of a node, and restarts those whose server is unresponsive. */
 function startServicesAction(file: RecipeFile): RecipeAction {
-  // A replica of the kind `unknown` is unresponsive.
   const listDatabasesInState = (view: LabView | null, node: string, kind: 'stopped' | 'unknown') =>
     file.databases.filter(({ id }) => {
       const databaseView = view?.databases.find((database) => database.id === id);
       return findReplica(databaseView, node)?.kind === kind;
     });
+  const listStopped = (view: LabView | null, node: string) => listDatabasesInState(view, node, 'stopped');
+  const listUnresponsive = (view: LabView | null, node: string) => listDatabasesInState(view, node, 'unknown');
   return nodeAction({
     info: {
       id: startServicesId,
@@ -201,14 +206,13 @@ function startServicesAction(file: RecipeFile): RecipeAction {
       parameters: canStartLoseWrites(file) ? [forceParameter] : [],
       ...(file.actions.some(({ repairs }) => repairs === 'server') ? {} : { repairs: 'server' }),
     },
-    hasNothingToDo: ({ view, node }) =>
-      listDatabasesInState(view, node, 'stopped').length + listDatabasesInState(view, node, 'unknown').length === 0,
+    hasNothingToDo: ({ view, node }) => listStopped(view, node).length + listUnresponsive(view, node).length === 0,
     plan: (request): readonly Step[] => {
       const { node } = request;
       const view = requireView(request);
-      if (view.nodes.every(({ name, state }) => name !== node || state !== 'running')) refuseNotRunning(view, node);
-      const stoppedDatabases = listDatabasesInState(view, node, 'stopped');
-      const unresponsiveDatabases = listDatabasesInState(view, node, 'unknown');
+      if (!isNodeRunningIn(view, node)) refuseNotRunning(view, node);
+      const stoppedDatabases = listStopped(view, node);
+      const unresponsiveDatabases = listUnresponsive(view, node);
       const commands = [
         ...unresponsiveDatabases.flatMap(({ service }) =>
           service === null ? [] : [on(node, 'systemctl', 'restart', service)],
@@ -220,10 +224,10 @@ function startServicesAction(file: RecipeFile): RecipeAction {
         on(node, 'systemctl', 'default'),
       ];
       const startedDatabaseIds = [...stoppedDatabases, ...unresponsiveDatabases].map(({ id }) => id);
-      // Ends the wait early if the server keeps crashing, or if the node gets one of these warnings.
-      const refuseCrashing = createCrashCheck([node], ['node/removed', 'replica/lost']);
+      // Fails the wait at once if the server keeps crashing, or if the node gets one of these warnings.
+      const throwIfCrashing = createCrashCheck([node], ['node/removed', 'replica/lost']);
       const unmet = (latestView: LabView) => {
-        refuseCrashing(latestView);
+        throwIfCrashing(latestView);
         const downDatabase = latestView.databases.find(
           (one) => startedDatabaseIds.includes(one.id) && findReplica(one, node)?.answers !== true,
         );

@@ -31,7 +31,7 @@ export function buildRetainDiskSteps({ engine }: RunsDeps, lab: LabWithRecipe, n
     .map(({ spec }) => ({ spec, state: 'stopped' as const, cut: [] }));
   const record: SnapshotRecord = { ...labRecord, version: 2, replaced: node, nodes: savedNodes };
   const labWithOnlyOldNode = { ...lab, found: { ...lab.found, nodes: [{ ...oldNode, state: 'stopped' as const }] } };
-  const kill: Step = {
+  const killStep: Step = {
     kind: 'node',
     id: 'kill-old',
     title: `Turn off ${node}`,
@@ -41,7 +41,7 @@ export function buildRetainDiskSteps({ engine }: RunsDeps, lab: LabWithRecipe, n
     addresses: [],
   };
   return [
-    ...(oldNode.state === 'stopped' ? [] : [kill]),
+    ...(oldNode.state === 'stopped' ? [] : [killStep]),
     {
       kind: 'work',
       id: 'keep-disk',
@@ -54,7 +54,8 @@ export function buildRetainDiskSteps({ engine }: RunsDeps, lab: LabWithRecipe, n
       run: async ({ signal }) => {
         await engine.snapshots.remove(snapshot);
         await engine.snapshots.begin(snapshot, JSON.stringify(record));
-        // The marker tells a destroy that the engine may still be saving on behalf of a killed process.
+        // Mark the snapshot while it is being taken. If this process is killed, a destroy then knows that the engine
+        // may still be saving.
         await engine.snapshots.markOperation(snapshot, 'take');
         try {
           await engine.snapshots.save(oldNode.id, snapshot, signal);
@@ -68,25 +69,30 @@ export function buildRetainDiskSteps({ engine }: RunsDeps, lab: LabWithRecipe, n
 
 /**
  * Removes the retained disks and the record of a replacement, once the new node works.
- * @param only the replaced node; by default all nodes of the lab
+ * @param replacedNode if omitted, ends the replacements of all nodes
  */
-export async function endReplacements({ engine, openChanges }: RunsDeps, lab: string, only?: string): Promise<void> {
-  const found = await engine.list(lab);
+export async function endReplacements(
+  { engine, openChanges }: RunsDeps,
+  lab: string,
+  replacedNode?: string,
+): Promise<void> {
+  const labResources = await engine.list(lab);
+  const isSelected = (name?: string) => replacedNode === undefined || name === replacedNode;
   const isReplacementPresent = (name?: string) =>
-    (only === undefined || name === only) && found.nodes.some(({ node }) => node === name);
+    isSelected(name) && labResources.nodes.some(({ node }) => node === name);
   for (const snapshot of await engine.snapshots.list(lab, { onlyRecords: true }))
     if (isReplacementPresent(parseSnapshotRecord(snapshot.record)?.replaced)) await engine.snapshots.remove(snapshot);
-  const openChange = await openChanges?.readStored(lab);
-  if (openChange?.rest.do === 'replace-member' && isReplacementPresent(openChange.rest.node))
+  const remainingWork = (await openChanges?.readStored(lab))?.rest;
+  if (remainingWork?.do === 'replace-member' && isReplacementPresent(remainingWork.node))
     await openChanges?.forget(lab);
 }
 
-/** Returns the advice after a failed replacement, or null if no disk was retained; see `RunPlan.advice`. */
+/** Returns the advice after a failed replacement, or null if no disk was retained. */
 export async function getReplacementAdvice({ engine }: RunsDeps, lab: string, node: string): Promise<string | null> {
-  const retained = (await engine.snapshots.list(lab)).filter(
+  const retainedDisks = (await engine.snapshots.list(lab)).filter(
     (one) => parseSnapshotRecord(one.record)?.replaced === node && isSnapshotComplete(one),
   );
-  const [oldest] = retained.map(({ name }) => name).toSorted();
+  const [oldest] = retainedDisks.map(({ name }) => name).toSorted();
   if (oldest === undefined) return null;
   return `The old disk of ${node} is kept as the snapshot ${oldest}. Once the cause is repaired, ${quoteRemedy(lab, { do: 'finish' })} completes the replacement.`;
 }
@@ -118,8 +124,8 @@ export async function buildRestoreDiskSteps(
       timeout: 30_000,
       lines: [],
       run: async () => {
-        const openChange = await openChanges?.readStored(lab);
-        if (openChange?.rest.do === 'replace-member' && openChange.rest.node === node) await openChanges?.forget(lab);
+        const remainingWork = (await openChanges?.readStored(lab))?.rest;
+        if (remainingWork?.do === 'replace-member' && remainingWork.node === node) await openChanges?.forget(lab);
       },
     },
     { kind: 'networks', id: 'networks', title: 'Create the networks', timeout: 60_000, networks },

@@ -173,7 +173,7 @@ function voteTakeoverStep(
     .filter((container) => container.state === 'running' && container.node !== node)
     .map((container) => container.node);
   const nonVoters = otherRunningNodes.filter((other) => !votersBefore.includes(other));
-  const domain = findFailureDomain(view, node);
+  const oldVoterDomain = findFailureDomain(view, node);
   const listNewVoters = (currentView: LabView) =>
     listVoters(currentView).filter((voter) => voter !== node && !votersBefore.includes(voter));
   return {
@@ -196,10 +196,10 @@ function voteTakeoverStep(
       return newVoters
         .map((newVoter) => {
           const newVoterDomain = findFailureDomain(currentView, newVoter) ?? findFailureDomain(view, newVoter);
-          if (newVoterDomain === null || domain === null) return `${newVoter} took over the vote of ${node}`;
-          return newVoterDomain === domain
+          if (newVoterDomain === null || oldVoterDomain === null) return `${newVoter} took over the vote of ${node}`;
+          return newVoterDomain === oldVoterDomain
             ? `${newVoter} took over the vote of ${node}, in the same failure domain (${newVoterDomain})`
-            : `${newVoter} took over the vote of ${node}, in another failure domain (${newVoterDomain} instead of ${domain})`;
+            : `${newVoter} took over the vote of ${node}, in another failure domain (${newVoterDomain} instead of ${oldVoterDomain})`;
         })
         .join('; ');
     },

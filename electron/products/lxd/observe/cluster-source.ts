@@ -39,9 +39,9 @@ export interface GlobalDatabaseContents {
  * Returns the daemons that know a leader, or all if none does. A request to a daemon without a leader hangs, even if
  * the others work.
  */
-function preferDaemonsWithLeader(members: readonly DaemonSource[]): readonly DaemonSource[] {
-  const daemonsWithLeader = members.filter(({ dqlite }) => dqlite !== null && dqlite.leader !== null);
-  return daemonsWithLeader.length > 0 ? daemonsWithLeader : members;
+function preferDaemonsWithLeader(daemons: readonly DaemonSource[]): readonly DaemonSource[] {
+  const daemonsWithLeader = daemons.filter(({ dqlite }) => dqlite !== null && dqlite.leader !== null);
+  return daemonsWithLeader.length > 0 ? daemonsWithLeader : daemons;
 }
 
 /**

@@ -21,46 +21,52 @@ import { didYouMean } from '../../../../lib/did-you-mean.ts';
 import { scheduleLimits, type ScheduleStep, type ScheduleStepAction } from './schedule.ts';
 import { slowDiskLimits } from '../../../../../shared/model/disk.ts';
 
-/** A parsed step of an experiment, without its positions in the file. Null if it is unclear what it does. */
+/**
+ * A parsed step of an experiment, without its positions in the file. Null if validation errors leave the step unusable.
+ */
 export type ParsedStep = (ScheduleStepAction & Pick<ScheduleStep, 'nodes' | 'as'>) | null;
 
-/** Reports a validation error in the value of one of the step's keys. */
+const maxNameLength = 63;
+
+/**
+ * Records a validation error in the value of one of the step's keys. Returns null, so that `convert` can return it as
+ * its result.
+ */
 type ReportError = (key: string, message: string, fix?: string) => null;
 
 /**
- * Defines the schema and parser of one kind of step in an experiment file, such as `- wait: 5s`. The rest of this file
- * calls it once for each kind, and collects the results in `stepKinds`.
+ * Defines the schema and parser of one kind of step in an experiment file, such as `- wait: 5s`.
  * @param keys the step's YAML keys, each with its shape and help text. The first key identifies the kind
  * @param convert builds the step from the values. A value is undefined if its key is absent, or if it is invalid and
- *   already reported. `location.findings` collects the validation errors, and its `wasRead(path)` is false for an
- *   invalid value
+ *   already reported
  */
 function defineStepKind<K extends SectionDefinition['keys']>(
   keys: K,
   convert: (
     values: WrittenValues<ReturnType<typeof section<K>>['placeholder']>,
-    refuse: ReportError,
+    reportError: ReportError,
     location: ValueLocation,
   ) => ParsedStep,
 ): YamlShape<ParsedStep> {
-  // `null` is the placeholder for a step that cannot be read.
-  return refineShape(section(`a step with \`${Object.keys(keys)[0]}\``, keys), null, (values, location) => {
-    const refuse: ReportError = (key, message, fix) => {
-      // The offset 0 places the error at the start of the value's text.
-      location.findings.refuse([...location.path, key], [message, fix], 0);
+  const stepShape = section(`a step with \`${Object.keys(keys)[0]}\``, keys);
+  const unusableStep = null;
+  return refineShape(stepShape, unusableStep, (values, location) => {
+    const reportError: ReportError = (key, message, fix) => {
+      const offsetInValue = 0;
+      location.findings.refuse([...location.path, key], [message, fix], offsetInValue);
       return null;
     };
     const written = pickWrittenValues(values, location);
-    const parsed = convert(written, refuse, location);
+    const parsed = convert(written, reportError, location);
     // The alias works the same way in every kind of step, so it is added here.
     const { as: alias } = written as { readonly as?: string };
     return parsed === null || alias === undefined ? parsed : { ...parsed, as: alias };
   });
 }
 
-/** A node's name, role or alias. The argument of `phraseShape` is the maximum length of the text. */
+/** A node's name, role or alias. */
 const nodeShape: YamlShape<string> = {
-  ...phraseShape(63),
+  ...phraseShape(maxNameLength),
   description: 'node',
   schema: { type: 'string', examples: ['leader', 'follower', 'node-1'] },
 };
@@ -70,12 +76,12 @@ const splitNodeNames = (names: string): readonly string[] => names.match(/[^ ,]+
 /** A YAML list of nodes, or a string with spaces or commas between them. */
 const nodeListShape = shortOrLong(
   transformShape(phraseShape(200), splitNodeNames),
-  transformShape(listShape(phraseShape(200), 'a list of nodes'), (all) => all.flatMap(splitNodeNames)),
+  transformShape(listShape(phraseShape(200), 'a list of nodes'), (entries) => entries.flatMap(splitNodeNames)),
 );
 
-/** The key `as`, which gives a step's node an alias. The second argument of `optional` is the key's default value. */
-const as = optional(
-  phraseShape(63),
+/** The key `as`, which gives a step's node an alias. */
+const aliasKey = optional(
+  phraseShape(maxNameLength),
   null,
   'A name by which later steps can refer to the node of this step, whatever role it has by then.',
 );
@@ -93,47 +99,45 @@ const waitStep = defineStepKind(
 );
 
 /** The value of `partition`: the name of a partition shape such as `ring`, or the sides as a string or a list. */
-const shapeOrSides = shortOrLong(phraseShape(1000), listShape(nodeListShape, 'a list of sides'));
+const partitionValueShape = shortOrLong(phraseShape(1000), listShape(nodeListShape, 'a list of sides'));
 
 const partitionStep = defineStepKind(
   {
     partition: required(
       {
-        ...shapeOrSides,
+        ...partitionValueShape,
         description: `${partitionShapes.map((shape) => `\`${shape}\``).join(', ')}, or a list of sides`,
-        schema: { anyOf: [{ enum: partitionShapes }, shapeOrSides.schema] },
+        schema: { anyOf: [{ enum: partitionShapes }, partitionValueShape.schema] },
       },
       'Splits the lab, and replaces the earlier cuts. `ring` needs four members. With sides, e.g. `[node-1, [node-2, node-3]]`, the members that are not named form one more side.',
     ),
     on: optional(nodeShape, null, 'The node of `isolate`, `bridge` or `one-way`. Default: `leader`.'),
-    as,
+    as: aliasKey,
     network,
   },
-  ({ partition: shapeOrSidesValue, on, network }, refuse) => {
-    if (shapeOrSidesValue === undefined) return null;
-    const common = { kind: 'partition', ...(network === undefined ? {} : { network }) } as const;
-    const shape = partitionShapes.find((name) => name === shapeOrSidesValue);
-    if (shape !== undefined && shape !== 'ring') return { ...common, shape, sizes: [], nodes: [on ?? 'leader'] };
+  ({ partition: partitionValue, on, network }, reportError) => {
+    if (partitionValue === undefined) return null;
+    const commonFields = { kind: 'partition', ...(network === undefined ? {} : { network }) } as const;
+    const shape = partitionShapes.find((name) => name === partitionValue);
+    if (shape !== undefined && shape !== 'ring') return { ...commonFields, shape, sizes: [], nodes: [on ?? 'leader'] };
     const isMisspeltShape =
-      shape === undefined &&
-      typeof shapeOrSidesValue === 'string' &&
-      didYouMean(shapeOrSidesValue, partitionShapes) !== null;
+      shape === undefined && typeof partitionValue === 'string' && didYouMean(partitionValue, partitionShapes) !== null;
     if (isMisspeltShape)
-      return refuse(
+      return reportError(
         'partition',
-        `"${sanitiseInput(shapeOrSidesValue)}" is not a shape.`,
-        suggestKnownWord(shapeOrSidesValue, partitionShapes, 'The shapes'),
+        `"${sanitiseInput(partitionValue)}" is not a shape.`,
+        suggestKnownWord(partitionValue, partitionShapes, 'The shapes'),
       );
-    if (on !== undefined) refuse('on', '`on` is for the shapes isolate, bridge and one-way.');
-    // The only shape left here is `ring`, which has no node of its own.
-    if (shape !== undefined) return { ...common, shape, sizes: [], nodes: [] };
+    if (on !== undefined) reportError('on', '`on` is for the shapes isolate, bridge and one-way.');
+    // The only partition shape left here is `ring`, which has no node of its own.
+    if (shape !== undefined) return { ...commonFields, shape, sizes: [], nodes: [] };
     // A string has the syntax of the command line, where spaces separate the sides: `node-1 node-2,node-3`.
     const sides =
-      typeof shapeOrSidesValue === 'string'
-        ? shapeOrSidesValue.replaceAll(/ ?, ?/g, ',').split(/[ |]+/).map(splitNodeNames)
-        : shapeOrSidesValue;
-    if (sides.flat().length === 0) return refuse('partition', '`partition` names no node.');
-    return { ...common, shape: 'groups', sizes: sides.map(({ length }) => length), nodes: sides.flat() };
+      typeof partitionValue === 'string'
+        ? partitionValue.replaceAll(/ ?, ?/g, ',').split(/[ |]+/).map(splitNodeNames)
+        : partitionValue;
+    if (sides.flat().length === 0) return reportError('partition', '`partition` names no node.');
+    return { ...commonFields, shape: 'groups', sizes: sides.map(({ length }) => length), nodes: sides.flat() };
   },
 );
 
@@ -152,30 +156,30 @@ const linkStep = defineStepKind(
     network,
     oneWay: optional(booleanShape, null, 'Only from the first node to the second.'),
   },
-  (values, refuse, { path, findings }) => {
+  (values, reportError, { path, findings }) => {
     const { link: endpoints, delay: delayMs = 0, jitter: jitterMs, loss = 0, rate: rateKbit, port, network } = values;
     const { cut, oneWay = false } = values;
     if (jitterMs !== undefined && jitterMs > delayMs && findings.wasRead([...path, 'delay']))
-      refuse('jitter', `A jitter of ${jitterMs} ms needs a delay of at least ${jitterMs} ms.`);
+      reportError('jitter', `A jitter of ${jitterMs} ms needs a delay of at least ${jitterMs} ms.`);
     if (endpoints === undefined) return null;
     // A step without nodes applies to all links.
-    const isAll = endpoints.join() === 'all';
-    if (!isAll && endpoints.length !== 2)
-      return refuse('link', '`link` needs two nodes, or `all`.', 'Write `link: [node-1, node-2]`.');
-    if (isAll && oneWay) refuse('oneWay', '`oneWay` needs two nodes.');
+    const isAllLinks = endpoints.join() === 'all';
+    if (!isAllLinks && endpoints.length !== 2)
+      return reportError('link', '`link` needs two nodes, or `all`.', 'Write `link: [node-1, node-2]`.');
+    if (isAllLinks && oneWay) reportError('oneWay', '`oneWay` needs two nodes.');
     const fault = { delayMs, loss: cut === true ? 100 : loss, jitterMs, rateKbit, port, network };
-    return { kind: 'link', fault, oneWay, nodes: isAll ? [] : endpoints };
+    return { kind: 'link', fault, oneWay, nodes: isAllLinks ? [] : endpoints };
   },
 );
 
 const actionStep = defineStepKind(
   {
     do: required(
-      { ...phraseShape(63), description: 'action', schema: { $ref: '#/$defs/action' } },
+      { ...phraseShape(maxNameLength), description: 'action', schema: { $ref: '#/$defs/action' } },
       'Runs an action of the recipe.',
     ),
     on: optional(nodeShape, null, 'The node of the action, if it needs one.'),
-    as,
+    as: aliasKey,
     with: optional(settingValues, null, 'The settings of the action.'),
   },
   ({ do: action, on, with: settings = {} }) =>
@@ -186,7 +190,7 @@ const killStep = defineStepKind(
   {
     kill: required(nodeShape, 'The same as `quorate kill`.'),
     power: optional(booleanShape, null, 'As a power failure: what was not synced is lost.'),
-    as,
+    as: aliasKey,
   },
   ({ kill: name, power }) => {
     if (name === undefined) return null;
@@ -211,20 +215,20 @@ const diskStep = defineStepKind(
       null,
       'Erases the data of its servers. `recover`, or the end of the experiment, replaces the node.',
     ),
-    as,
+    as: aliasKey,
   },
-  ({ disk: name, slow: slowMs, full, errors, wipe }, refuse, { path, findings }) => {
+  ({ disk: name, slow: slowMs, full, errors, wipe }, reportError, { path, findings }) => {
     const persistentFaults = {
       ...(slowMs === undefined ? {} : { slowMs }),
       ...(full === true && { full }),
       ...(errors === true && { errors }),
     };
     const hasPersistentFault = Object.keys(persistentFaults).length > 0;
-    if (hasPersistentFault && wipe === true) return refuse('wipe', '`wipe` cannot be used with another fault.');
+    if (hasPersistentFault && wipe === true) return reportError('wipe', '`wipe` cannot be used with another fault.');
     // An invalid value of `slow` has its own error, so it does not also count as a missing fault.
     if (!hasPersistentFault && wipe !== true)
       return findings.wasRead([...path, 'slow'])
-        ? refuse('disk', '`disk` needs a fault.', 'Add `slow: 300ms`, or `full`, `errors` or `wipe` with `true`.')
+        ? reportError('disk', '`disk` needs a fault.', 'Add `slow: 300ms`, or `full`, `errors` or `wipe` with `true`.')
         : null;
     if (name === undefined) return null;
     return {
@@ -236,7 +240,7 @@ const diskStep = defineStepKind(
 );
 
 /** The steps that take nothing but a node and an alias. Maps each step's key to its action on the node. */
-const nodeSteps: Readonly<Record<string, NodeAction>> = {
+const nodeActionByKey: Readonly<Record<string, NodeAction>> = {
   stop: 'stop',
   pause: 'pause',
   cut: 'cut',
@@ -247,7 +251,7 @@ const nodeSteps: Readonly<Record<string, NodeAction>> = {
 };
 
 const defineNodeStep = (key: string, action: NodeAction) =>
-  defineStepKind({ [key]: required(nodeShape, `The same as \`quorate ${key}\`.`), as }, (values) => {
+  defineStepKind({ [key]: required(nodeShape, `The same as \`quorate ${key}\`.`), as: aliasKey }, (values) => {
     const name = (values as Readonly<Record<string, string>>)[key];
     return name === undefined ? null : { kind: 'node', action, nodes: [name] };
   });
@@ -260,7 +264,7 @@ export const stepKinds: ReadonlyMap<string, YamlShape<ParsedStep>> = new Map([
   ['do', actionStep],
   ['disk', diskStep],
   ['kill', killStep],
-  ...Object.entries(nodeSteps).map(([key, one]) => [key, defineNodeStep(key, one)] as const),
+  ...Object.entries(nodeActionByKey).map(([key, action]) => [key, defineNodeStep(key, action)] as const),
 ]);
 
 /** The steps that are written as a single word, each with its help text. */

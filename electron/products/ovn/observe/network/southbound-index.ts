@@ -17,11 +17,9 @@ export interface ChassisNodeFacts {
   readonly bfdOf: (node: string) => GatewayChassis['bfd'];
 }
 
-/**
- * A row of `Port_Binding`. `place` is the chassis to which the port is bound, with that chassis's node; it is null for
- * an unbound port.
- */
+/** A row of `Port_Binding`. */
 export interface PortBindingState {
+  /** The chassis to which the port is bound, with its node. Null for an unbound port. */
   readonly place: ChassisPlace | null;
   readonly up: boolean | null;
 }
@@ -29,34 +27,39 @@ export interface PortBindingState {
 /** An index of the Southbound that maps chassis to the lab's nodes, and logical ports to the chassis that bind them. */
 export class SouthboundIndex {
   readonly chassis: readonly ChassisView[];
-  readonly #byName: ReadonlyMap<string, ChassisPlace>;
-  readonly #bindings: ReadonlyMap<string, PortBindingState>;
+  readonly #locationsByChassisName: ReadonlyMap<string, ChassisPlace>;
+  readonly #bindingsByPort: ReadonlyMap<string, PortBindingState>;
   /** Which node is connected to which physical network. */
-  readonly #mappings: readonly { readonly network: string; readonly node: string }[];
+  readonly #bridgeMappings: readonly { readonly network: string; readonly node: string }[];
 
   constructor(
     southbound: OvsdbTables,
     private readonly nodes: ChassisNodeFacts,
   ) {
-    const views = readChassis(southbound);
-    const byId = new Map(
-      [...views].map(([id, view]) => {
+    const chassisByUuid = readChassis(southbound);
+    const locationsByUuid = new Map(
+      [...chassisByUuid].map(([id, view]) => {
         const node = nodes.nodeOf(view);
         return [id, { chassis: view.name, node, runs: node !== null && nodes.runs(node) }];
       }),
     );
-    this.chassis = [...views.values()];
-    this.#byName = new Map([...byId.values()].map((place) => [place.chassis, place]));
-    this.#mappings = [...southbound.table('Chassis')].flatMap(([id, row]) => {
-      const node = byId.get(id)?.node ?? null;
+    this.chassis = [...chassisByUuid.values()];
+    this.#locationsByChassisName = new Map(
+      [...locationsByUuid.values()].map((location) => [location.chassis, location]),
+    );
+    this.#bridgeMappings = [...southbound.table('Chassis')].flatMap(([id, row]) => {
+      const node = locationsByUuid.get(id)?.node ?? null;
       // The setting pairs physical networks with bridges, e.g. `physnet1:br-ex,physnet2:br-vlan`.
       const pairs = readMapColumn(row['other_config']).get('ovn-bridge-mappings')?.split(',') ?? [];
       return node === null ? [] : pairs.map((pair) => ({ network: pair.replace(/:.*/, ''), node }));
     });
-    this.#bindings = new Map(
+    this.#bindingsByPort = new Map(
       [...southbound.table('Port_Binding').values()].map((row) => [
         readStringColumn(row['logical_port']),
-        { place: byId.get(readUuidColumn(row['chassis'])[0] ?? '') ?? null, up: readBooleanColumn(row['up']) },
+        {
+          place: locationsByUuid.get(readUuidColumn(row['chassis'])[0] ?? '') ?? null,
+          up: readBooleanColumn(row['up']),
+        },
       ]),
     );
   }
@@ -66,22 +69,22 @@ export class SouthboundIndex {
    * exist.
    */
   locateChassis(chassis: string): ChassisPlace {
-    return this.#byName.get(chassis) ?? { chassis, node: null, runs: false };
+    return this.#locationsByChassisName.get(chassis) ?? { chassis, node: null, runs: false };
   }
 
   /** Describes a chassis as a candidate for a gateway port: its location, its priority, and its BFD state. */
   gateway(chassis: string, priority: number): GatewayChassis {
-    const place = this.locateChassis(chassis);
-    return { ...place, priority, bfd: place.node === null ? null : this.nodes.bfdOf(place.node) };
+    const location = this.locateChassis(chassis);
+    return { ...location, priority, bfd: location.node === null ? null : this.nodes.bfdOf(location.node) };
   }
 
   /** Lists the nodes that have a bridge mapping for this physical network. */
   listMappedNodes(network: string): readonly string[] {
-    return this.#mappings.filter((one) => one.network === network).map(({ node }) => node);
+    return this.#bridgeMappings.filter((one) => one.network === network).map(({ node }) => node);
   }
 
   binding(port: string): PortBindingState | undefined {
-    return this.#bindings.get(port);
+    return this.#bindingsByPort.get(port);
   }
 }
 

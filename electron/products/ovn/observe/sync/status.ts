@@ -7,23 +7,25 @@ import { LabError } from '../../../../../shared/errors.ts';
 export interface SyncStatus {
   /** The role, as printed. */
   readonly state: 'active' | 'backup';
-  /** The source as printed, e.g. `tcp:172.28.31.11:6641`; null for an active server. */
+  /** The server that a backup replicates from (its source), e.g. `tcp:172.28.31.11:6641`. Null for an active server. */
   readonly from: string | null;
   /**
-   * The line about the source as printed, e.g. `replicating: tcp:…`, `connecting: tcp:…`, `not connected to tcp:…`;
-   * null for an active server.
+   * The line about the source as printed, e.g. `replicating: tcp:…`, `connecting: tcp:…`, `not connected to tcp:…`.
+   * Null for an active server.
    */
   readonly line: string | null;
   /**
-   * Whether the line begins with `replicating`. It still does long after the source has died, so this does not prove
-   * that replication works.
+   * Whether the line about the source begins with `replicating`. It still does long after the source has died, so this
+   * does not prove that replication works.
    */
   readonly replicating: boolean;
-  /** Tables that are not replicated, e.g. `OVN_Northbound:Address_Set`. Only printed with `replicating`. */
+  /**
+   * Tables that are not replicated, e.g. `OVN_Northbound:Address_Set`. Only printed while the server is replicating.
+   */
   readonly exclude: readonly string[];
 }
 
-const sourceLine = /^(?:replicating: |connecting: |not connected to |Replication to \()([^\s,)]+)/;
+const sourceLinePattern = /^(?:replicating: |connecting: |not connected to |Replication to \()([^\s,)]+)/;
 
 /**
  * Parses the output of `sync-status`. The order of the lines differs: `database:` is the last one in OVS 3.1, and the
@@ -33,16 +35,17 @@ const sourceLine = /^(?:replicating: |connecting: |not connected to |Replication
  */
 export function parseOvsdbSyncStatus(text: string): SyncStatus {
   const lines = text.split('\n').map((line) => line.trim());
-  const field = (name: string) => lines.find((line) => line.startsWith(`${name}: `))?.slice(name.length + 2) ?? null;
-  const state = field('state');
+  const readField = (name: string) =>
+    lines.find((line) => line.startsWith(`${name}: `))?.slice(name.length + 2) ?? null;
+  const state = readField('state');
   if (state !== 'active' && state !== 'backup')
     throw new LabError('source/unreadable', 'Unexpected output of sync-status', { detail: text.slice(0, 4000) });
-  const line = lines.find((one) => sourceLine.test(one)) ?? null;
+  const line = lines.find((one) => sourceLinePattern.test(one)) ?? null;
   return {
     state,
-    from: line === null ? null : (sourceLine.exec(line)?.[1] ?? null),
+    from: line === null ? null : (sourceLinePattern.exec(line)?.[1] ?? null),
     line,
     replicating: line?.startsWith('replicating: ') === true,
-    exclude: (field('exclude') ?? '').split(',').filter((table) => table !== ''),
+    exclude: (readField('exclude') ?? '').split(',').filter((table) => table !== ''),
   };
 }

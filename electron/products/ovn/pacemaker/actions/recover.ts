@@ -19,8 +19,9 @@ export const pacemakerRecoverAction = recoverQuorumAction({
   steps: ({ node, view, request, subnets }, lostNodes) => {
     const settings = getPacemakerSettings(request);
     // Only nodes that are still members can be removed with pcs. Without a view, all count as members.
-    const lostMembers = lostNodes.filter((lostNode) => view?.members.some(({ name }) => name === lostNode) !== false);
-    const removal = pcs(node, 'cluster node remove', ...lostMembers, '--force', '--skip-offline');
+    const isMember = (lostNode: string) => view?.members.some(({ name }) => name === lostNode) ?? true;
+    const lostMembers = lostNodes.filter(isMember);
+    const removeMembersCommand = pcs(node, 'cluster node remove', ...lostMembers, '--force', '--skip-offline');
     return [
       commandsStep('votes', 'Expect one vote', [[on(node, 'corosync-quorumtool', '-e', '1')]], {
         timeout: 60_000,
@@ -32,7 +33,7 @@ export const pacemakerRecoverAction = recoverQuorumAction({
         'Remove the lost nodes from the cluster',
         [
           [
-            ...(lostMembers.length === 0 ? [] : [removal]),
+            ...(lostMembers.length === 0 ? [] : [removeMembersCommand]),
             ...lostNodes.map((lostNode) => buildForgetNodeCommand(node, lostNode)),
           ],
         ],

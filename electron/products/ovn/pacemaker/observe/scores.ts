@@ -3,8 +3,8 @@ import { xmlChild, xmlDescendants, xmlAttribute, parsePacemakerXml } from './xml
 /** The scores that decide where Pacemaker places a resource. */
 export interface PlacementScores {
   /**
-   * The score of each instance that can be promoted, on the node where it runs, e.g. `10` for `ovndb_servers` on
-   * node-1.
+   * The promotion score of each instance of a clone (a resource that runs on several nodes), e.g. `10` for
+   * `ovndb_servers` on node-1.
    */
   readonly promotion: readonly PlacementScore[];
   /** The score of each resource that is not a clone, on each node. */
@@ -28,26 +28,30 @@ export function parsePlacementScores(text: string): PlacementScores {
   const allocations = xmlChild(parsePacemakerXml(text, 'pacemaker-result'), 'allocations');
   return {
     promotion: xmlDescendants(allocations, 'promotion_score')
-      .map((one) => ({
-        resource: withoutNumber(xmlAttribute(one, 'id')),
-        node: xmlAttribute(one, 'node'),
-        score: xmlAttribute(one, 'score'),
+      .map((element) => ({
+        resource: withoutInstanceNumber(xmlAttribute(element, 'id')),
+        node: xmlAttribute(element, 'node'),
+        score: xmlAttribute(element, 'score'),
       }))
       .filter(({ node }) => node !== ''),
     allocation: xmlDescendants(allocations, 'node_weight')
       .filter(
-        (one) => xmlAttribute(one, 'function') === 'pcmk__primitive_assign' && !xmlAttribute(one, 'id').includes(':'),
+        (element) =>
+          xmlAttribute(element, 'function') === 'pcmk__primitive_assign' &&
+          !isCloneInstance(xmlAttribute(element, 'id')),
       )
-      .map((one) => ({
-        resource: xmlAttribute(one, 'id'),
-        node: xmlAttribute(one, 'node'),
-        score: xmlAttribute(one, 'score'),
+      .map((element) => ({
+        resource: xmlAttribute(element, 'id'),
+        node: xmlAttribute(element, 'node'),
+        score: xmlAttribute(element, 'score'),
       })),
   };
 }
 
 /** Removes the number of a clone's instance from its id, e.g. `:0` from `ovndb_servers:0`. */
-const withoutNumber = (id: string) => id.replace(/:[0-9]+$/, '');
+const withoutInstanceNumber = (id: string) => id.replace(/:[0-9]+$/, '');
+
+const isCloneInstance = (id: string) => id.includes(':');
 
 /** Converts a printed score to a number, to compare it with others. */
 export function parseScoreValue(score: string): number {
