@@ -2,7 +2,8 @@ import { createHash, timingSafeEqual } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 
 /**
- * The WebSocket sub-protocol that a page requests. The page also offers `token.TOKEN`, which the server does not echo.
+ * The WebSocket sub-protocol that a page requests. The page sends its access token as a second sub-protocol,
+ * `token.TOKEN`, which the server never selects.
  */
 export const subProtocol = 'quorate';
 const tokenPrefix = 'token.';
@@ -41,9 +42,9 @@ export function checkUpgradeRequest(
   if (request.headers.origin === undefined) return { status: 403, reason: 'no origin' };
   if (request.headers.origin !== `http://${request.headers.host}`) return { status: 403, reason: 'foreign origin' };
   if (request.url !== socketPath) return { status: 404, reason: 'no such path' };
-  const offered = (request.headers['sec-websocket-protocol'] ?? '').split(',').map((name) => name.trim());
-  if (!offered.includes(subProtocol)) return { status: 400, reason: 'sub-protocol' };
-  const tokenProtocol = offered.find((name) => name.startsWith(tokenPrefix));
+  const offeredProtocols = (request.headers['sec-websocket-protocol'] ?? '').split(',').map((name) => name.trim());
+  if (!offeredProtocols.includes(subProtocol)) return { status: 400, reason: 'sub-protocol' };
+  const tokenProtocol = offeredProtocols.find((name) => name.startsWith(tokenPrefix));
   if (tokenProtocol === undefined) return { status: 401, reason: 'no token' };
   return isSameToken(tokenProtocol.slice(tokenPrefix.length), token) ? null : { status: 401, reason: 'wrong token' };
 }

@@ -8,38 +8,37 @@
 
   /** The note on a recipe whose image could not be built, with a button that opens the build's output in a dialog. */
   interface Props {
-    /** The title of the recipe. */
-    recipe: string;
+    recipeTitle: string;
     /** Why one of the recipe's images could not be built. */
     error: WireError;
   }
-  let { recipe, error }: Props = $props();
-  let isOpen = $state(false);
+  let { recipeTitle, error }: Props = $props();
+  let isDialogOpen = $state(false);
 
-  const title = $derived(words.home.imageFailedOf(recipe));
+  const title = $derived(words.home.imageFailedOf(recipeTitle));
   const output = $derived(error.detail ?? '');
 </script>
 
 <div class="failure t12" role="group" aria-label={title}>
   <Mark kind="danger" size={14} />
   <strong>{words.home.imageFailed}</strong>
-  <Button kind="quiet" small onclick={() => (isOpen = true)}>{words.home.imageWhy}</Button>
+  <Button kind="quiet" small onclick={() => (isDialogOpen = true)}>{words.home.imageWhy}</Button>
 </div>
 
-{#if isOpen}
+{#if isDialogOpen}
   <Dialog
     open
     {title}
     lead={[error.message, error.fix].filter(Boolean).join(' ')}
     width={760}
-    onClose={() => (isOpen = false)}
+    onClose={() => (isDialogOpen = false)}
   >
     {#if output !== ''}
       <!-- A region that scrolls must be reachable by keyboard. -->
       <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
       <pre class="listing" tabindex="0" aria-label={title}>{output}</pre>{/if}
     {#snippet actions()}
-      <Button onclick={() => (isOpen = false)}>{words.common.close}</Button>
+      <Button onclick={() => (isDialogOpen = false)}>{words.common.close}</Button>
       {#if output !== ''}<CopyButton text={output} showsLabel small={false} />{/if}
     {/snippet}
   </Dialog>

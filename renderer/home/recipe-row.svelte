@@ -62,7 +62,7 @@
         {tagline}
       </p>
     {:else}
-      <ImageFailure recipe={recipe.title} error={recipe.imageError} />
+      <ImageFailure recipeTitle={recipe.title} error={recipe.imageError} />
     {/if}
   </div>
   <div class="buttons">

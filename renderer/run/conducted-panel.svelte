@@ -13,7 +13,7 @@
   import StepRow from './step-row.svelte';
 
   /**
-   * The frame of the card for a proof or an experiment. These runs choose their steps as they go, and their result
+   * The frame of the panel for a proof or an experiment. These runs choose their steps as they go, and their result
    * matters more than the steps, so the steps are collapsed below the content.
    */
   interface Props {
@@ -21,11 +21,9 @@
     lab: LabState;
     /** What the run is doing, or its result. */
     title: string;
-    /** A line below the title. */
-    about: string;
+    subtitle: string;
     /**
-     * The name of the close button, and the confirmation for cancelling, without the label of its Continue button
-     * (`cancelTitle`).
+     * `close` is the accessible name of the close button. `cancel` is the dialog that asks whether to cancel the run.
      */
     texts: { readonly close: string; readonly cancel: Omit<ConfirmationQuestion, 'cancelTitle'> };
     onClose: () => void;
@@ -33,17 +31,17 @@
     progress?: Snippet;
     children: Snippet;
   }
-  let { run, lab, title, about, texts, onClose, progress, children }: Props = $props();
+  let { run, lab, title, subtitle, texts, onClose, progress, children }: Props = $props();
   const shell = getShell();
   let showsSteps = $state(false);
 
   const isBusy = $derived(run.state === 'running' || run.state === 'undoing');
   const latestStep = $derived(run.steps.findLast(({ state }) => state !== 'todo'));
-  const time = $derived(formatPreciseDuration(Math.max(0, (run.endedAt ?? secondsClock.now) - run.startedAt)));
+  const elapsedTime = $derived(formatPreciseDuration(Math.max(0, (run.endedAt ?? secondsClock.now) - run.startedAt)));
 
   async function cancel(): Promise<void> {
-    const agreed = await shell.questions.ask({ ...texts.cancel, cancelTitle: words.ask.continue });
-    if (agreed && run.state === 'running') await shell.attempt(shell.client.call('run.cancel', { runId: run.id }));
+    const isConfirmed = await shell.questions.ask({ ...texts.cancel, cancelTitle: words.ask.continue });
+    if (isConfirmed && run.state === 'running') await shell.attempt(shell.client.call('run.cancel', { runId: run.id }));
   }
 </script>
 
@@ -52,8 +50,8 @@
     <div class="row">
       <div class="grow">
         <h2 aria-live="polite">{title}</h2>
-        <p class="sub t12">{about}</p>
-        <p class="sub t12">{isBusy ? words.run.soFar(time) : words.run.inTotal(time)}</p>
+        <p class="sub t12">{subtitle}</p>
+        <p class="sub t12">{isBusy ? words.run.soFar(elapsedTime) : words.run.inTotal(elapsedTime)}</p>
       </div>
       {#if run.state === 'running'}
         <Button small onclick={() => void cancel()}>{words.run.cancel}</Button>

@@ -12,7 +12,7 @@
   }
   let { onClose }: Props = $props();
   const shell = getShell();
-  const engine = $derived(buildEngineStatus(shell.stores.engine));
+  const engineStatus = $derived(buildEngineStatus(shell.stores.engine));
 </script>
 
 <Dialog open title={words.about.title} lead={words.about.lead} {onClose}>
@@ -24,7 +24,7 @@
     <dt>{words.about.licence}</dt>
     <dd>{license}</dd>
     <dt>{words.about.engine}</dt>
-    <dd>{engine.title}{engine.facts ? ` · ${engine.facts}` : ''}</dd>
+    <dd>{engineStatus.title}{engineStatus.facts ? ` · ${engineStatus.facts}` : ''}</dd>
     <dt>{words.about.canvas}</dt>
     <dd>{words.about.canvasLibrary}</dd>
     <dt>{words.about.layout}</dt>

@@ -21,17 +21,19 @@ export function resolveRecipeFolderPath(path: string): string | null {
  */
 export async function printRecipeFolderValidation(cli: CliContext, folder: string): Promise<number> {
   const { review, problems, warnings } = await cli.client.call('recipe.look', { path: resolve(folder) });
+  const isUsable = review !== null;
   const files = [...new Set([...problems, ...warnings].map(({ file }) => file))];
-  const inFile = (file: string, findings: readonly FolderProblem[]) => findings.filter((one) => one.file === file);
+  const filterByFile = (file: string, findings: readonly FolderProblem[]) =>
+    findings.filter((one) => one.file === file);
   const summary =
     warnings.length === 0
       ? 'No mistakes.'
       : `It can be used, but look at the ${plural(warnings.length, 'warning', 'warnings')}.`;
   printResult(cli, 'validate', { file: folder, kind: 'recipe', problems, warnings, notes: [] }, () => [
     ...files.flatMap((file) =>
-      formatWalkthroughProblems(join(folder, file), inFile(file, problems), inFile(file, warnings)),
+      formatWalkthroughProblems(join(folder, file), filterByFile(file, problems), filterByFile(file, warnings)),
     ),
-    ...(review === null ? [] : [`${folder}: recipe "${review.name}". ${summary}`]),
+    ...(isUsable ? [`${folder}: recipe "${review.name}". ${summary}`] : []),
   ]);
   return problems.length > 0 ? 2 : 0;
 }

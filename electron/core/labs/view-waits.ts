@@ -4,20 +4,18 @@ import type { LabWatch, LabWatcher } from './lab-watch.ts';
 import { createUnknownLabError } from '../../lib/unknown-errors.ts';
 
 export interface WaitOptions {
-  /** In milliseconds. */
   readonly timeout: number;
   readonly signal: AbortSignal;
-  readonly onUnmet?: (missing: string) => void;
+  readonly onUnmet?: (unmetReason: string) => void;
 }
 
 export interface SettleOptions {
-  /** In milliseconds. */
   readonly timeout: number;
-  /** Also wait for warnings that are about to come. If that times out, the view is marked as `unsettled`. */
+  /** Also wait while a warning may still appear. If that times out, the view is marked as `unsettled`. */
   readonly warnings?: boolean;
-  /** Also measure the usage of the nodes. */
+  /** Also measure the processor and memory usage of the nodes. */
   readonly usage?: boolean | undefined;
-  /** Set if no further view is needed, so the observers close at once unless somebody else watches. */
+  /** Set if the caller needs no further view. The observers then close at once, unless they have other watchers. */
   readonly once?: true;
 }
 
@@ -25,10 +23,10 @@ export interface SettleOptions {
  * Waits for the first view in which every source has responded. On a timeout, returns the latest view.
  * @throws LabError 'input/unknown'
  */
-export function waitForSettledView(lab: string, watch: LabWatch, options: SettleOptions): Promise<LabView> {
+export function waitForSettledView(lab: string, labWatch: LabWatch, options: SettleOptions): Promise<LabView> {
   return new Promise((resolve, reject) => {
     let latestView: LabView | null = null;
-    const isSettled = () => watch.settled && !(options.warnings === true && watch.awaitsWarnings);
+    const isSettled = () => labWatch.settled && !(options.warnings === true && labWatch.awaitsWarnings);
     const timer = setTimeout(() => {
       if (latestView !== null && options.warnings === true && !isSettled())
         latestView = { ...latestView, unsettled: true };
@@ -40,9 +38,9 @@ export function waitForSettledView(lab: string, watch: LabWatch, options: Settle
       if (latestView === null) reject(createUnknownLabError(lab));
       else resolve(latestView);
     };
-    // `add` may send the first view before it returns.
+    // `subscribe` may send the first view before it returns.
     let unsubscribe = () => {};
-    unsubscribe = watch.add({
+    unsubscribe = labWatch.add({
       usage: options.usage === true,
       once: options.once === true,
       isReady: isSettled,
@@ -59,30 +57,30 @@ export function waitForSettledView(lab: string, watch: LabWatch, options: Settle
 }
 
 /**
- * Resolves when `options.unmet` returns null for a view. Until then, `unmet` returns a description of what is still
- * missing, which `onUnmet` gets whenever it changes.
- * @param watch subscribes a watcher to the lab's views, and returns a function that unsubscribes
+ * Resolves when `options.unmet` returns null for a view. Until then, each new description from `unmet` is passed to
+ * `onUnmet`.
+ * @param subscribe subscribes a watcher to the lab's views, and returns a function that unsubscribes
  * @throws LabError 'step/timeout' with the last description, 'cancelled', 'input/unknown' if the lab is destroyed
  */
 export function waitForView(
   lab: string,
-  watch: (watcher: LabWatcher) => () => void,
+  subscribe: (watcher: LabWatcher) => () => void,
   options: WaitOptions & { readonly unmet: (view: LabView) => string | null },
 ): Promise<void> {
   const { timeout, signal, onUnmet, unmet } = options;
   return new Promise((resolve, reject) => {
-    let lastMissing = 'no response yet';
+    let lastUnmetReason = 'no response yet';
     let unsubscribe = () => {};
     const finish = (error: unknown) => {
       clearTimeout(timer);
       signal.removeEventListener('abort', onAbort);
-      // Deferred, because `watch` may send the first view before it has returned `unsubscribe`.
+      // Deferred, because `subscribe` may send the first view before it has returned `unsubscribe`.
       queueMicrotask(() => unsubscribe());
       if (error === null) resolve();
       else reject(error);
     };
     const timer = setTimeout(
-      () => finish(new LabError('step/timeout', `Timed out after ${timeout / 1000} s: ${lastMissing}`)),
+      () => finish(new LabError('step/timeout', `Timed out after ${timeout / 1000} s: ${lastUnmetReason}`)),
       timeout,
     );
     const onAbort = () => finish(new LabError('cancelled', 'Cancelled.'));
@@ -94,11 +92,11 @@ export function waitForView(
     const onView = (view: LabView) => {
       if (!view.observed) return;
       try {
-        const missing = unmet(view);
-        if (missing === null) finish(null);
-        else if (missing !== lastMissing) {
-          lastMissing = missing;
-          onUnmet?.(missing);
+        const unmetReason = unmet(view);
+        if (unmetReason === null) finish(null);
+        else if (unmetReason !== lastUnmetReason) {
+          lastUnmetReason = unmetReason;
+          onUnmet?.(unmetReason);
         }
       } catch (error) {
         finish(error);
@@ -106,6 +104,6 @@ export function waitForView(
     };
     const onEnd = (error: WireError | null) =>
       finish(error === null ? createUnknownLabError(lab) : fromWireError(error));
-    unsubscribe = watch({ onView, onEnd, usage: false });
+    unsubscribe = subscribe({ onView, onEnd, usage: false });
   });
 }

@@ -87,7 +87,7 @@ export interface NodeKind {
   readonly image: string;
   readonly networks: readonly NetworkRole[];
   readonly needs: readonly NodeCapability[];
-  /** Whether the nodes get IPv6. See `NodeSpec.ipv6`. */
+  /** Enables IPv6 on interfaces that a node creates. */
   readonly ipv6?: true;
   /** Maximum number of processes and threads. */
   readonly pids: number;

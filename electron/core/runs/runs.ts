@@ -155,7 +155,7 @@ export class Runs extends LiveRuns {
     const equivalentRemedy = { do: 'remove-member', node, ...(force ? { force } : {}) } as const;
     return {
       runId: await this.change(
-        { kind: 'remove-node', lab, title: `Remove ${node} from ${lab}`, equivalentRemedy: equivalentRemedy },
+        { kind: 'remove-node', lab, title: `Remove ${node} from ${lab}`, equivalentRemedy },
         preparePlan,
       ),
     };
@@ -183,7 +183,7 @@ export class Runs extends LiveRuns {
     const { title } = await (await this.#createPlanner(lab)).readAction(lab, input);
     const equivalentRemedy = actionRemedy(input.action, input.node ?? undefined);
     return {
-      runId: await this.change({ kind: 'action', lab, title, equivalentRemedy: equivalentRemedy }, (planner) =>
+      runId: await this.change({ kind: 'action', lab, title, equivalentRemedy }, (planner) =>
         planner.action(lab, input),
       ),
     };

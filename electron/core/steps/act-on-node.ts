@@ -34,14 +34,16 @@ export async function runNodeStep(
 
 /** Undoes a step of the kind `node`. @returns whether there was anything to undo @throws LabError */
 export async function undoNodeStep(
-  { node, undo }: StepOf<'node'>,
+  { node, undo: undoAction }: StepOf<'node'>,
   { engine, lab }: ExecutionContext,
 ): Promise<boolean> {
-  if (undo === undefined) return false;
-  const found = await engine.list(lab);
-  // Do not reconnect a running node, since clients would reach it in its old role.
-  if (undo === 'reconnect' && found.nodes.some((one) => one.node === node && one.state === 'running')) return false;
-  await actOnNode({ engine, labs: { find: () => Promise.resolve(found) } }, lab, node, undo);
+  if (undoAction === undefined) return false;
+  const resources = await engine.list(lab);
+  // A node that has run while it was cut may still have an outdated role. It is not reconnected, so that clients cannot
+  // reach it in that role.
+  if (undoAction === 'reconnect' && resources.nodes.some((one) => one.node === node && one.state === 'running'))
+    return false;
+  await actOnNode({ engine, labs: { find: () => Promise.resolve(resources) } }, lab, node, undoAction);
   return true;
 }
 

@@ -27,8 +27,11 @@ done`;
  * @param stdinIndex the index of the command that reads the exec's stdin; the others read `/dev/null`
  */
 export function buildChainArgv(commands: readonly (readonly string[])[], stdinIndex?: number): readonly string[] {
-  const counted = commands.flatMap((argv, index) => [`${argv.length}${index === stdinIndex ? '<' : ''}`, ...argv]);
-  return ['sh', '-c', script, 'chain', ...counted];
+  const countPrefixedArgs = commands.flatMap((argv, index) => [
+    `${argv.length}${index === stdinIndex ? '<' : ''}`,
+    ...argv,
+  ]);
+  return ['sh', '-c', script, 'chain', ...countPrefixedArgs];
 }
 
 /** Receives the start, output and exit code of each command of a chain, identified by its index. */
@@ -39,13 +42,13 @@ export interface ChainListener {
 }
 
 /**
- * Splits the streamed output of {@link buildChainArgv} into the output of each command. A chunk can end anywhere, even
- * within a marker.
+ * Splits the streamed output of the chain script into the output of each command. A chunk can end anywhere, even within
+ * a marker.
  */
 export class ChainOutputParser {
   #buffer = '';
   /** The index of the command whose output is being read, or -1 before the first marker. */
-  #index = -1;
+  #commandIndex = -1;
 
   constructor(private readonly listener: ChainListener) {}
 
@@ -59,19 +62,19 @@ export class ChainOutputParser {
       const [markerText, commandIndex, exitCode] = marker;
       this.#emitOutput(this.#buffer.slice(0, marker.index));
       this.#buffer = this.#buffer.slice(marker.index + markerText.length);
-      this.#index = Number(commandIndex);
-      if (exitCode === undefined) this.listener.begin(this.#index);
-      else this.listener.end(this.#index, Number(exitCode));
+      this.#commandIndex = Number(commandIndex);
+      if (exitCode === undefined) this.listener.begin(this.#commandIndex);
+      else this.listener.end(this.#commandIndex, Number(exitCode));
       marker = markerPattern.exec(this.#buffer);
     }
     // Hold back what could be the start of a marker.
     const markerStart = this.#buffer.lastIndexOf('\u001e');
-    const readyLength = markerStart === -1 ? this.#buffer.length : markerStart;
-    this.#emitOutput(this.#buffer.slice(0, readyLength));
-    this.#buffer = this.#buffer.slice(readyLength);
+    const safeLength = markerStart === -1 ? this.#buffer.length : markerStart;
+    this.#emitOutput(this.#buffer.slice(0, safeLength));
+    this.#buffer = this.#buffer.slice(safeLength);
   }
 
   #emitOutput(text: string): void {
-    if (text !== '' && this.#index >= 0) this.listener.output(this.#index, text);
+    if (text !== '' && this.#commandIndex >= 0) this.listener.output(this.#commandIndex, text);
   }
 }

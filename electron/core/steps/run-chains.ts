@@ -20,9 +20,7 @@ import { runUndoCommands } from './undo-step.ts';
 
 type CommandsStep = StepOf<'commands'>;
 
-/**
- * A command in a chain: `nodeCommand` is the command as it was planned, and `command` is the record of its execution.
- */
+/** A command in a chain: the command as it was planned, and the record of its execution. */
 interface ChainEntry {
   readonly nodeCommand: NodeCommand;
   readonly command: CommandRecord;
@@ -32,23 +30,34 @@ interface ChainEntry {
  * Runs a step of the kind `commands`. Its chains run in parallel, and the commands within each chain in order.
  *
  * An exec (one call of the engine that starts a process in a node) is slow. So consecutive commands on one node form a
- * *group*, which shares one exec. The step's hooks decide whether a failed command is retried; see {@link retry}.
+ * *group*, which shares one exec. The step's hooks decide whether a failed command is retried; see
+ * {@link retryFailedCommand}.
  * @throws LabError 'command/failed' | 'command/timeout' with the output as detail
  */
-export async function runChains(step: CommandsStep, record: StepRecord, execution: ExecutionContext): Promise<void> {
-  // `record.commands` is a flat list of the commands of all chains.
+export async function runChains(
+  step: CommandsStep,
+  stepRecord: StepRecord,
+  execution: ExecutionContext,
+): Promise<void> {
+  // `stepRecord.commands` is a flat list of the commands of all chains.
   let nextCommandIndex = 0;
   const chains = step.chains.map((chain) => {
     const entries = chain.flatMap((nodeCommand) => {
-      const command = record.commands[nextCommandIndex];
+      const commandRecord = stepRecord.commands[nextCommandIndex];
       nextCommandIndex++;
-      if (command === undefined) return [];
-      // `nodeFrom` names a value, captured by an earlier step, that says on which node the command runs.
-      const { nodeFrom } = nodeCommand;
-      if (nodeFrom !== undefined) command.on = execution.record.captured.get(nodeFrom) ?? command.on;
-      return [{ nodeCommand: nodeFrom === undefined ? nodeCommand : { ...nodeCommand, node: command.on }, command }];
+      if (commandRecord === undefined) return [];
+      // An earlier step may have captured the name of the node on which the command runs.
+      const { nodeFrom: nodeFromCapture } = nodeCommand;
+      if (nodeFromCapture !== undefined)
+        commandRecord.on = execution.record.captured.get(nodeFromCapture) ?? commandRecord.on;
+      return [
+        {
+          nodeCommand: nodeFromCapture === undefined ? nodeCommand : { ...nodeCommand, node: commandRecord.on },
+          command: commandRecord,
+        },
+      ];
     });
-    return runChain(step, record, entries, execution);
+    return runChain(step, stepRecord, entries, execution);
   });
   await waitForAll(chains);
 }
@@ -56,15 +65,16 @@ export async function runChains(step: CommandsStep, record: StepRecord, executio
 /** Runs one chain. If an earlier step is still starting the chain's node, first waits for that node. */
 async function runChain(
   step: CommandsStep,
-  record: StepRecord,
+  stepRecord: StepRecord,
   entries: readonly ChainEntry[],
   execution: ExecutionContext,
 ): Promise<void> {
   const node = entries[0]?.nodeCommand.node ?? '';
-  // If the node failed to start, throw 'cancelled', because the step that starts it reports the actual error.
+  // A start resolves to false if it failed. The step that starts the node reports that error, so this chain is only
+  // cancelled.
   if ((await execution.starting.get(node)?.promise) === false)
     throw new LabError('cancelled', `${node} is not running.`);
-  await runEntries(step, record, entries, execution, { canRetry: true });
+  await runEntries(step, stepRecord, entries, execution, { canRetry: true });
 }
 
 /**
@@ -73,7 +83,7 @@ async function runChain(
  */
 async function runEntries(
   step: CommandsStep,
-  record: StepRecord,
+  stepRecord: StepRecord,
   entries: readonly ChainEntry[],
   execution: ExecutionContext,
   { canRetry }: { readonly canRetry: boolean },
@@ -81,70 +91,71 @@ async function runEntries(
   for (const group of groupIntoExecs(entries, step)) {
     execution.signal.throwIfAborted();
     await runGroup(step, group, execution).catch((error: unknown) =>
-      retry(step, record, group, execution, { error, canRetry }),
+      retryFailedCommand(step, stepRecord, group, execution, { error, canRetry }),
     );
   }
 }
 
 /** The delay between two attempts of a command that is temporarily refused. */
-const busyRetryDelayMs = 500;
+const refusalRetryDelayMs = 500;
 
 /**
  * Retries a failed command, then runs the rest of its group. The step decides how:
  * - If its `isTemporaryRefusal` hook recognises a temporary refusal, the command is repeated until it is accepted.
  * - Otherwise its `prepareRetry` hook can return commands that prepare a single second attempt.
  *
- * With a `retryGuard`, the second attempt is skipped if the first turns out to have had its effect. If the preparation
- * fails, the guard's `rollback` commands run.
+ * If the step has a `retryGuard`, the second attempt is skipped when the first turns out to have had its effect. If the
+ * preparation fails, `retryGuard.rollback` runs.
  * @throws the command's error if neither hook applies
  */
-async function retry(
+async function retryFailedCommand(
   step: CommandsStep,
-  record: StepRecord,
+  stepRecord: StepRecord,
   group: readonly ChainEntry[],
   execution: ExecutionContext,
   { error, canRetry }: { readonly error: unknown; readonly canRetry: boolean },
 ): Promise<void> {
-  const failedIndex = group.findIndex(({ command }) => command.state === 'failed');
+  const failedIndex = group.findIndex(({ command: commandRecord }) => commandRecord.state === 'failed');
   const failedEntry = group[failedIndex];
   if (failedEntry === undefined || !(error instanceof LabError)) throw error;
   if (step.isTemporaryRefusal?.(failedEntry.command.output) === true) {
-    await retryWhileBusy(step, record, failedEntry, execution, error);
-    return runEntries(step, record, group.slice(failedIndex + 1), execution, { canRetry });
+    await retryWhileRefused(step, stepRecord, failedEntry, execution, error);
+    return runEntries(step, stepRecord, group.slice(failedIndex + 1), execution, { canRetry });
   }
   if (!canRetry) throw error;
-  const preparation =
+  const preparationCommands =
     step.prepareRetry?.(failedEntry.nodeCommand, failedEntry.command.output, error.code === 'command/timeout') ?? null;
-  if (preparation === null) throw error;
+  if (preparationCommands === null) throw error;
   const { retryGuard } = step;
   const remainingEntries = group.slice(failedIndex + 1);
   if (retryGuard !== undefined && (await waitForLateSuccess(retryGuard, step.timeout, error, execution))) {
-    record.note = 'The command did not report success, but it has had its effect.';
-    return runEntries(step, record, remainingEntries, execution, { canRetry: false });
+    stepRecord.note = 'The command did not report success, but it has had its effect.';
+    return runEntries(step, stepRecord, remainingEntries, execution, { canRetry: false });
   }
-  const preparationEntries = preparation.map((nodeCommand) => createChainEntry(nodeCommand, execution));
+  const preparationEntries = preparationCommands.map((nodeCommand) => createChainEntry(nodeCommand, execution));
   const secondAttempt = createChainEntry(failedEntry.nodeCommand, execution);
   const retryEntries = [...preparationEntries, secondAttempt];
   // Show the new commands right after the failed one.
-  record.commands.splice(
-    record.commands.indexOf(failedEntry.command) + 1,
+  stepRecord.commands.splice(
+    stepRecord.commands.indexOf(failedEntry.command) + 1,
     0,
-    ...retryEntries.map(({ command }) => command),
+    ...retryEntries.map(({ command: commandRecord }) => commandRecord),
   );
-  record.note = `${error.message} Retried once.`;
+  stepRecord.note = `${error.message} Retried once.`;
   try {
-    await runEntries(step, record, preparationEntries, execution, { canRetry: false });
+    await runEntries(step, stepRecord, preparationEntries, execution, { canRetry: false });
   } catch (thrown) {
     // No failure of a rollback command may be ignored.
     const isHarmlessFailure = () => false;
-    if (retryGuard !== undefined) await runUndoCommands(retryGuard.rollback, isHarmlessFailure, record, execution);
+    if (retryGuard !== undefined) await runUndoCommands(retryGuard.rollback, isHarmlessFailure, stepRecord, execution);
     throw thrown;
   }
-  await runEntries(step, record, [secondAttempt, ...remainingEntries], execution, { canRetry: false });
+  await runEntries(step, stepRecord, [secondAttempt, ...remainingEntries], execution, { canRetry: false });
 }
 
 /**
- * Waits until a command that reported failure has had its effect after all (true), or may safely be retried (false).
+ * Waits until a command that reported failure has had its effect after all, or may safely be retried.
+ * @returns whether the command has had its effect
  * @throws the command's error if neither happens in time
  */
 async function waitForLateSuccess(
@@ -171,30 +182,31 @@ async function waitForLateSuccess(
 }
 
 /**
- * Repeats a command that is temporarily refused. The record holds the first and the last attempt.
+ * Repeats a command that is temporarily refused. All repetitions share one command record, so the user sees only the
+ * first and the latest attempt.
  * @throws the last refusal when the step's timeout is reached
  */
-async function retryWhileBusy(
+async function retryWhileRefused(
   step: CommandsStep,
-  record: StepRecord,
-  { nodeCommand, command }: ChainEntry,
+  stepRecord: StepRecord,
+  { nodeCommand, command: commandRecord }: ChainEntry,
   execution: ExecutionContext,
   refusal: LabError,
 ): Promise<void> {
   const deadlineAt = Date.now() + step.timeout;
   const entry = createChainEntry(nodeCommand, execution);
-  record.commands.splice(record.commands.indexOf(command) + 1, 0, entry.command);
+  stepRecord.commands.splice(stepRecord.commands.indexOf(commandRecord) + 1, 0, entry.command);
   const note = `${refusal.message} Trying again until it is accepted.`;
-  record.note = note;
+  stepRecord.note = note;
   for (;;) {
     execution.notifyChange();
-    await pause(busyRetryDelayMs, undefined, { signal: execution.signal });
+    await pause(refusalRetryDelayMs, undefined, { signal: execution.signal });
     entry.command.output = '';
     entry.command.exitCode = null;
     try {
       await runGroup(step, [entry], execution);
       // Restore the step's own note, unless another chain has changed the note meanwhile.
-      if (record.note === note) record.note = step.note ?? '';
+      if (stepRecord.note === note) stepRecord.note = step.note ?? '';
       return;
     } catch (error) {
       if (step.isTemporaryRefusal?.(entry.command.output) !== true || Date.now() >= deadlineAt) throw error;
@@ -202,9 +214,9 @@ async function retryWhileBusy(
   }
 }
 
-function createChainEntry(nodeCommand: NodeCommand, { record }: ExecutionContext): ChainEntry {
+function createChainEntry(nodeCommand: NodeCommand, { record: executionRecord }: ExecutionContext): ChainEntry {
   const { node: on, capture } = nodeCommand;
-  const line = formatCommandLine(nodeCommand, record.captured);
+  const line = formatCommandLine(nodeCommand, executionRecord.captured);
   return { nodeCommand, command: createCommandRecord({ on, line }, capture?.secret === true) };
 }
 
@@ -245,19 +257,19 @@ const readsStdin = ({ nodeCommand }: ChainEntry) => nodeCommand.stdin !== undefi
  */
 async function runGroup(step: CommandsStep, group: readonly ChainEntry[], execution: ExecutionContext): Promise<void> {
   const { captured, secrets } = execution.record;
-  const argvs = group.map(({ nodeCommand, command }) => {
-    command.line = formatCommandLine(nodeCommand, captured);
+  const argvs = group.map(({ nodeCommand, command: commandRecord }) => {
+    commandRecord.line = formatCommandLine(nodeCommand, captured);
     return resolveArguments(nodeCommand.words, captured);
   });
   const [firstArgv] = argvs;
   const isSingleCommand = group.length === 1 && firstArgv !== undefined;
-  // The command that is running. The parser advances `current` as the script prints its markers.
-  let current = group[0];
-  if (current === undefined) return;
+  // The parser advances `runningEntry` as the script prints its markers.
+  let runningEntry = group[0];
+  if (runningEntry === undefined) return;
   const outputParser = new ChainOutputParser({
     begin: (index) => {
-      current = group[index] ?? current;
-      if (current !== undefined && current.command.state !== 'running') markStarted(current.command);
+      runningEntry = group[index] ?? runningEntry;
+      if (runningEntry !== undefined && runningEntry.command.state !== 'running') markStarted(runningEntry.command);
     },
     output: (index, text) => {
       const entry = group[index];
@@ -270,9 +282,9 @@ async function runGroup(step: CommandsStep, group: readonly ChainEntry[], execut
       if (exitCode === 0) markEnded(entry.command);
     },
   });
-  const { nodeCommand, command } = current;
+  const { nodeCommand, command: commandRecord } = runningEntry;
   const stdinIndex = group.findIndex(readsStdin);
-  markStarted(command);
+  markStarted(commandRecord);
   execution.notifyChange();
   try {
     const result = await execution.engine.exec(
@@ -283,33 +295,31 @@ async function runGroup(step: CommandsStep, group: readonly ChainEntry[], execut
         signal: execution.signal,
         ...resolveCommandInput(group[stdinIndex]?.nodeCommand ?? nodeCommand, captured),
         onOutput: (text) => {
-          if (isSingleCommand) appendCommandOutput(command, text);
+          if (isSingleCommand) appendCommandOutput(commandRecord, text);
           else outputParser.feed(text);
           execution.notifyChange();
         },
       },
     );
-    // A command with `capture` or `expectsFailure` always runs alone, so the group's first command is the one that
-    // counts here.
+    // A command with `capture` or `expectsFailure` always runs alone, so it is the group's first command.
     const { capture } = nodeCommand;
-    const outputValue = capture?.lastLineOnly === true ? lastLine(result.stdout) : result.stdout.trim();
-    // `hasUnknownFormat` output comes from a recipe's script and has no known format, so it is also masked if it looks
-    // like a secret.
+    const outputValue = capture?.lastLineOnly === true ? getLastLine(result.stdout) : result.stdout.trim();
+    // The output of a recipe's script has an unknown format, so it is also masked if it looks like a secret.
     const hasUnknownFormat = capture?.hasUnknownFormat === true;
     const isCaptured = capture !== undefined && result.exitCode === 0;
-    const valueName = ''; // Judge only the value, and not its name.
-    if (isCaptured && (capture.secret || (hasUnknownFormat && isSecret(valueName, outputValue))))
+    const noName = ''; // Judge only the value, and not its name.
+    if (isCaptured && (capture.secret || (hasUnknownFormat && isSecret(noName, outputValue))))
       secrets.add(outputValue, hasUnknownFormat);
-    // The record holds only the end of a long output. The masker searches for the whole secret, and would miss that
-    // end, so register the end as a secret too.
-    const isSecretTruncated = capture?.secret === true && command.output.length < outputValue.length;
+    // The command's record holds only the end of a long output. Masking searches for whole secrets and would miss that
+    // fragment, so the fragment is registered as a secret too.
+    const isSecretTruncated = capture?.secret === true && commandRecord.output.length < outputValue.length;
     const hideFully = true;
-    if (isSecretTruncated) secrets.add(command.output.trim(), hideFully);
-    if (isSingleCommand && !result.timedOut) command.exitCode = result.exitCode;
+    if (isSecretTruncated) secrets.add(commandRecord.output.trim(), hideFully);
+    if (isSingleCommand && !result.timedOut) commandRecord.exitCode = result.exitCode;
     const isExpectedToFail = nodeCommand.expectsFailure === true;
     const hasExpectedExitCode = isExpectedToFail ? isProgramFailure(result.exitCode) : result.exitCode === 0;
     if (result.timedOut || !hasExpectedExitCode)
-      throw buildCommandError(step, current.nodeCommand, current.command, result);
+      throw buildCommandError(step, runningEntry.nodeCommand, runningEntry.command, result);
     if (capture !== undefined) captured.set(capture.name, outputValue);
     // The exec succeeded, so all its commands did, even if a marker is missing.
     for (const entry of group) {
@@ -317,11 +327,11 @@ async function runGroup(step: CommandsStep, group: readonly ChainEntry[], execut
       if (entry.command.state !== 'done') markEnded(entry.command);
     }
   } catch (error) {
-    markEnded(current.command, execution.signal.aborted ? new LabError('cancelled', 'Cancelled.') : error);
+    markEnded(runningEntry.command, execution.signal.aborted ? new LabError('cancelled', 'Cancelled.') : error);
     throw error;
   } finally {
     execution.notifyChange();
   }
 }
 
-const lastLine = (text: string) => text.trim().split('\n').at(-1)?.trim() ?? '';
+const getLastLine = (text: string) => text.trim().split('\n').at(-1)?.trim() ?? '';

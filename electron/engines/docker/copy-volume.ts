@@ -10,7 +10,10 @@ const copyTimeoutMs = 600_000;
 
 /** The source and destination of a volume copy, and the snapshot that it belongs to. */
 export interface VolumeCopy {
-  /** An image that has `cp` and no labels of a lab. */
+  /**
+   * The image of the helper container that runs `cp`. It must have no labels of a lab, which the container would
+   * inherit.
+   */
   readonly image: string;
   readonly from: string;
   readonly to: string;
@@ -19,18 +22,18 @@ export interface VolumeCopy {
 
 /**
  * Copies all files of a volume to another one, with owners, modes, times, links, sockets and attributes. Runs `cp` in a
- * container without network, since on some engines only containers can access volumes.
+ * helper container without network, since on some engines only containers can access volumes.
  * @throws LabError 'engine/refused' with the output of `cp`
  */
 export async function copyVolume(api: DockerApi, copy: VolumeCopy, signal: AbortSignal): Promise<void> {
-  const what = `copy the volume ${copy.from}`;
-  const mount = (name: string, path: string, isReadOnly: boolean) => ({
+  const purpose = `copy the volume ${copy.from}`;
+  const buildMount = (name: string, path: string, isReadOnly: boolean) => ({
     Type: 'volume' as const,
     Source: name,
     Target: path,
     ReadOnly: isReadOnly,
   });
-  const { id } = await api.withClient({ purpose: what, signal }, (docker) =>
+  const { id } = await api.withClient({ purpose, signal }, (docker) =>
     docker.createContainer({
       Image: copy.image,
       Entrypoint: ['cp', '--archive', '--reflink=auto', '/from/.', '/to/'],
@@ -42,21 +45,24 @@ export async function copyVolume(api: DockerApi, copy: VolumeCopy, signal: Abort
         CapAdd: ['CHOWN', 'DAC_OVERRIDE', 'FOWNER', 'FSETID', 'MKNOD', 'SETFCAP'],
         SecurityOpt: ['no-new-privileges'],
         Ulimits: [buildUlimit('nofile'), buildUlimit('nproc')],
-        Mounts: [mount(copy.from, '/from', /* isReadOnly */ true), mount(copy.to, '/to', /* isReadOnly */ false)],
+        Mounts: [
+          buildMount(copy.from, '/from', /* isReadOnly */ true),
+          buildMount(copy.to, '/to', /* isReadOnly */ false),
+        ],
       },
     }),
   );
   try {
-    await api.withClient({ purpose: what, signal }, (docker) => docker.getContainer(id).start());
-    const { StatusCode: code } = await api.withClient({ purpose: what, timeout: copyTimeoutMs, signal }, (docker) =>
+    await api.withClient({ purpose, signal }, (docker) => docker.getContainer(id).start());
+    const { StatusCode: exitCode } = await api.withClient({ purpose, timeout: copyTimeoutMs, signal }, (docker) =>
       docker.getContainer(id).wait(),
     );
-    if (code !== 0)
+    if (exitCode !== 0)
       throw new LabError('engine/refused', `The data in ${copy.from} could not be copied.`, {
         detail: await readLogTail(api, id),
       });
   } finally {
-    await api.withClient({ purpose: what, acceptedStatuses: [404] }, (docker) =>
+    await api.withClient({ purpose, acceptedStatuses: [404] }, (docker) =>
       docker.getContainer(id).remove({ force: true }),
     );
   }

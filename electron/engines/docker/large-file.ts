@@ -17,7 +17,7 @@ export async function copyLargeInto(api: DockerApi, id: string, file: LargeFile,
   const { dir, base } = posix.parse(path);
   const header = Buffer.alloc(blockBytes);
   new Header({ ...metadata, path: base, type: 'File', mtime: new Date() }).encode(header);
-  function* chunks() {
+  function* generateTarChunks() {
     yield header;
     let remainingBytes = metadata.size;
     for (const chunk of content) {
@@ -28,31 +28,40 @@ export async function copyLargeInto(api: DockerApi, id: string, file: LargeFile,
     const paddingBytes = (blockBytes - (metadata.size % blockBytes)) % blockBytes;
     yield Buffer.alloc(paddingBytes + 2 * blockBytes);
   }
-  const archive = new UnbufferedStream(chunks());
-  const call = { method: 'PUT', path: `/containers/${id}/archive`, query: { path: dir }, file: archive, signal };
-  await api.json({ ...call, purpose: 'write a file into the node', timeout: 120_000 }).finally(() => archive.destroy());
+  const archive = new UnbufferedStream(generateTarChunks());
+  const uploadRequest = {
+    method: 'PUT',
+    path: `/containers/${id}/archive`,
+    query: { path: dir },
+    file: archive,
+    signal,
+  };
+  await api
+    .json({ ...uploadRequest, purpose: 'write a file into the node', timeout: 120_000 })
+    .finally(() => archive.destroy());
   return true;
 }
 
 /**
- * A stream that takes the next chunk only after the previous one has been written, so that all chunks can share one
- * buffer. Allocating and garbage-collecting a buffer for each would cost more than the transfer itself.
+ * A stream that takes the next chunk only after the previous one has been written, so that the source can reuse one
+ * buffer for all chunks. Allocating and garbage-collecting a buffer for each would cost more than the transfer itself.
+ * Only `pipe` is supported.
  */
 class UnbufferedStream extends Readable {
   constructor(private readonly chunks: Iterable<Uint8Array>) {
     super();
   }
 
-  override pipe<To extends NodeJS.WritableStream>(to: To): To {
+  override pipe<Request extends NodeJS.WritableStream>(request: Request): Request {
     const writeAll = async () => {
       for (const chunk of this.chunks) {
-        const error = await new Promise((written) => to.write(chunk, written));
-        // The request reports its own errors.
+        const error = await new Promise((resolve) => request.write(chunk, resolve));
+        // A write error is not passed on, because the HTTP request reports it too.
         if (error instanceof Error || this.destroyed) return;
       }
-      to.end();
+      request.end();
     };
     writeAll().catch((error: Error) => this.destroy(error));
-    return to;
+    return request;
   }
 }

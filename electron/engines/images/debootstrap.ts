@@ -22,62 +22,67 @@ const excludedPaths = [
   './usr/share/man/*',
   './usr/share/info/*',
   './usr/share/locale/*',
-  // Together, these two patterns retain the `copyright` files.
+  // These two patterns leave out the documentation, but not the `copyright` files.
   './usr/share/doc/*/[!c]*',
   './usr/share/doc/*/changelog*',
 ];
 
 /**
- * Bootstraps a minimal Debian with debootstrap, which needs root, and passes its tar to `use`. The temporary tree is
- * removed afterwards, or by the next call if this process is killed.
- * @param suite `trixie`, `bookworm`
+ * Bootstraps a minimal Debian with debootstrap, which needs root, and passes its tar to `consumeTar`. The temporary
+ * root folder is removed afterwards, or by the next call if this process is killed.
+ * @param suite the Debian release, e.g. `trixie`
  * @throws LabError 'image/unavailable' with the last lines of debootstrap's output; 'cancelled'
  */
 export async function debootstrap(
   suite: string,
-  use: (tar: Readable) => Promise<void>,
+  consumeTar: (tar: Readable) => Promise<void>,
   onLine: (line: string) => void,
   signal: AbortSignal,
 ): Promise<void> {
-  const tree = await makeProcessFolder(bootstrapFolder, folderPrefix, removeTree);
-  const removeTreeAtExit = () => rmSync(tree, { recursive: true, force: true });
-  process.once('exit', removeTreeAtExit);
+  const rootFolder = await makeProcessFolder(bootstrapFolder, folderPrefix, removeRootFolder);
+  const removeRootFolderAtExit = () => rmSync(rootFolder, { recursive: true, force: true });
+  process.once('exit', removeRootFolderAtExit);
   try {
     // With `--pdeathsig`, debootstrap gets SIGTERM if this process is killed, and unmounts what it has mounted.
-    const args = ['--pdeathsig', 'TERM', 'debootstrap', '--variant=minbase', suite, tree];
+    const args = ['--pdeathsig', 'TERM', 'debootstrap', '--variant=minbase', suite, rootFolder];
     const child = spawn('setpriv', args, { stdio: ['ignore', 'pipe', 'pipe'] });
     await waitForBootstrapProcess(child, { name: 'debootstrap', output: [child.stdout, child.stderr], onLine, signal });
     for (const [path, { text, mode }] of Object.entries(slimConfigFiles)) {
-      await mkdir(join(tree, path, '..'), { recursive: true });
-      await writeFile(join(tree, path), text, { mode });
+      await mkdir(join(rootFolder, path, '..'), { recursive: true });
+      await writeFile(join(rootFolder, path), text, { mode });
     }
     const tarArgs = [
       '-C',
-      tree,
+      rootFolder,
       '--numeric-owner',
       ...excludedPaths.map((pattern) => `--exclude=${pattern}`),
       '-c',
       '.',
     ];
     const tar = spawn('tar', tarArgs, { stdio: ['ignore', 'pipe', 'pipe'] });
-    await Promise.all([use(tar.stdout), waitForBootstrapProcess(tar, { name: 'tar', output: [tar.stderr], signal })]);
+    await Promise.all([
+      consumeTar(tar.stdout),
+      waitForBootstrapProcess(tar, { name: 'tar', output: [tar.stderr], signal }),
+    ]);
   } finally {
-    await removeTree(tree);
-    process.removeListener('exit', removeTreeAtExit);
+    await removeRootFolder(rootFolder);
+    process.removeListener('exit', removeRootFolderAtExit);
   }
 }
 
-/** Removes a bootstrap tree, after unmounting anything still mounted in it, e.g. /proc by a killed debootstrap. */
-async function removeTree(tree: string): Promise<void> {
+/**
+ * Removes a temporary root folder. First unmounts whatever a killed debootstrap has left mounted in it, such as /proc.
+ */
+async function removeRootFolder(rootFolder: string): Promise<void> {
   // The fifth field of each line is the mount point. Sorting by length unmounts nested ones first.
   const mounts = (await readFile('/proc/self/mountinfo', 'utf8'))
     .split('\n')
     .map((line) => line.split(' ')[4] ?? '')
-    .filter((path) => path.startsWith(`${tree}/`))
+    .filter((path) => path.startsWith(`${rootFolder}/`))
     .sort((a, b) => b.length - a.length);
   for (const path of mounts) {
     const umount = spawn('umount', ['-l', path], { stdio: 'ignore' });
     await new Promise<void>((resolve) => umount.once('close', () => resolve()).once('error', () => resolve()));
   }
-  await rm(tree, { recursive: true, force: true });
+  await rm(rootFolder, { recursive: true, force: true });
 }

@@ -17,7 +17,7 @@ const describeDatabase = ({ title }: LxdDialect) =>
  */
 export function buildLxdRecipeInfo(dialect: LxdDialect): Omit<RecipeInfo, 'actions'> {
   const { kind, title, client } = dialect;
-  const admin = dialect.admin.join(' ');
+  const adminCommand = dialect.admin.join(' ');
   return {
     kind,
     title,
@@ -30,20 +30,20 @@ export function buildLxdRecipeInfo(dialect: LxdDialect): Omit<RecipeInfo, 'actio
     console: [
       `${client} cluster list`,
       `${client} cluster show node-1`,
-      `${admin} cluster list-database`,
-      `${admin} sql local "SELECT * FROM raft_nodes"`,
+      `${adminCommand} cluster list-database`,
+      `${adminCommand} sql local "SELECT * FROM raft_nodes"`,
       `${client} config show`,
       `${client} storage list`,
       `${client} network list`,
       `${client} list`,
-      `${admin} init`,
+      `${adminCommand} init`,
     ],
     connections: [buildConnection(dialect)],
     privileges: listPrivileges(dialect),
     canResize: true,
     documents: {
       title: 'Preseeds',
-      help: `The input of \`${admin} init --preseed\` on each node, and a pair of templates that deploys the same lab again.`,
+      help: `The input of \`${adminCommand} init --preseed\` on each node, and a pair of templates that deploys the same lab again.`,
     },
   };
 }
@@ -59,15 +59,15 @@ const summaries = {
 } as const;
 
 function buildParameters({ admin, title, hasPassword }: LxdDialect): readonly Parameter[] {
-  const init = `${admin.join(' ')} init`;
+  const initCommand = `${admin.join(' ')} init`;
   const placeholderNames = preseedPlaceholders
-    .filter((word) => hasPassword || word !== 'PASSWORD')
-    .map((word) => `$${word}`);
+    .filter((placeholder) => hasPassword || placeholder !== 'PASSWORD')
+    .map((placeholder) => `$${placeholder}`);
   return [
     {
       key: 'form',
       title: 'Form the cluster',
-      help: `Joins the nodes to a cluster. Turn this off to run \`${init}\` yourself in a terminal.`,
+      help: `Joins the nodes to a cluster. Turn this off to run \`${initCommand}\` yourself in a terminal.`,
       type: 'boolean',
       default: true,
     },
@@ -114,7 +114,7 @@ function buildParameters({ admin, title, hasPassword }: LxdDialect): readonly Pa
     {
       key: 'bootstrapPreseed',
       title: 'Bootstrap preseed, for the first node',
-      help: `Your own YAML for \`${init} --preseed\` on the first node. Leave it empty to use the one from Quorate. ${placeholderNames.join(', ')} are replaced.`,
+      help: `Your own YAML for \`${initCommand} --preseed\` on the first node. Leave it empty to use the one from Quorate. ${placeholderNames.join(', ')} are replaced.`,
       type: 'text',
       default: '',
       max: 20_000,
@@ -147,22 +147,23 @@ function listPrivileges({ title }: LxdDialect): readonly Privilege[] {
     {
       text: 'SYS_ADMIN, loop devices, no seccomp filter, full /proc: anyone who is root in such a node can take over this machine',
       overHost: true,
+      // Only granted if this setting is on.
       with: 'instances',
     },
   ];
 }
 
 /**
- * Returns the commands that add the lab as a remote to the client on the user's computer. LXD 5.0 takes a client's
- * token in place of the trust password.
+ * Returns the commands that add the lab as a remote to the client on the user's computer. They authenticate with a
+ * token. A version that has trust passwords (LXD 5.0) takes this token as `--password`.
  */
 function buildConnection({ title, client, hasPassword }: LxdDialect): ConnectionTemplate {
-  const token = `quorate exec -n $lab $node -- ${client} config trust add --quiet ${hasPassword ? '--name ' : ''}$lab`;
+  const createTokenCommand = `quorate exec -n $lab $node -- ${client} config trust add --quiet ${hasPassword ? '--name ' : ''}$lab`;
   return {
     title,
     port: apiPort,
     commands: [
-      `${client} remote add $lab https://127.0.0.1:$port --accept-certificate ${hasPassword ? '--password' : '--token'} "$(${token})"`,
+      `${client} remote add $lab https://127.0.0.1:$port --accept-certificate ${hasPassword ? '--password' : '--token'} "$(${createTokenCommand})"`,
       `${client} cluster list $lab:`,
     ],
   };

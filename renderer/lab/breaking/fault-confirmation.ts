@@ -10,22 +10,23 @@ import type { DisruptiveAction } from './disruptive-action.ts';
 const words = labWords.break;
 
 /**
- * Returns the commands that perform an action on a node, as a user would type them. Empty if the engine's commands
- * (`lines`) are unknown.
+ * Returns the commands that perform an action on a node, as a user would type them. Empty if the engine's command
+ * templates are unknown.
  */
 export function formatNodeActionCommands(
-  lines: NodeCommandTemplates | null,
+  commandTemplates: NodeCommandTemplates | null,
   lab: Pick<LabView, 'name'>,
   { name, addresses }: NodeView,
   action: NodeAction,
 ): readonly string[] {
-  return lines === null ? [] : fillNodeCommandTemplates(lines, action, `${lab.name}-${name}`, addresses);
+  return commandTemplates === null
+    ? []
+    : fillNodeCommandTemplates(commandTemplates, action, `${lab.name}-${name}`, addresses);
 }
 
 /**
  * Builds the confirmation dialog for breaking a node: what happens to the databases, how the fault is injected, and
- * what is measured. In the result, `cancelTitle` labels the cancel button and `confirmTitle` the confirm button.
- * @param options `lines` has the engine's command templates, and `measured` is true if the fault is part of a drill
+ * what a drill measures.
  */
 export function buildFaultConfirmation(
   view: LabView,

@@ -31,7 +31,7 @@ const panStepPx = 64;
  */
 export const unusedKey = 'F24';
 
-/** Returns the direction of an arrow key. */
+/** Returns the direction of an arrow key, or `left` for any other key. */
 export const getArrowDirection = ({ key }: KeyboardEvent): ArrowDirection => directionsByKey[key] ?? 'left';
 
 /** Returns how far the content moves, in CSS pixels, when the view pans one step in this direction. */
@@ -41,7 +41,10 @@ export function getPanOffset(direction: ArrowDirection): [x: number, y: number] 
   return [0, direction === 'up' ? panStepPx : -panStepPx];
 }
 
-/** Handles the keyboard shortcuts of a focused node on the canvas, and the shortcut that undoes a move. */
+/**
+ * Handles the keyboard shortcuts of a focused node on the canvas, and the shortcut that undoes a move. The private
+ * methods return whether the key was handled.
+ */
 export class CanvasKeys {
   constructor(
     private readonly lab: LabState,
@@ -51,8 +54,9 @@ export class CanvasKeys {
 
   onkeydown(event: KeyboardEvent): void {
     if (!(event.target instanceof HTMLElement)) return;
-    const name = event.target.dataset['node'];
-    if (name === undefined || !this.#handleNodeKey(event, name, event.target)) return;
+    const node = event.target.dataset['node'];
+    const wasHandled = node !== undefined && this.#handleNodeKey(event, node, event.target);
+    if (!wasHandled) return;
     event.preventDefault();
     event.stopPropagation();
   }
@@ -64,24 +68,24 @@ export class CanvasKeys {
     if (this.canvas.undo()) event.preventDefault();
   }
 
-  /** Runs the shortcut for a key that was pressed on a node, and returns whether the key was handled. */
-  #handleNodeKey(event: KeyboardEvent, name: string, target: HTMLElement): boolean {
+  /** Runs the shortcut for a key that was pressed on a node. */
+  #handleNodeKey(event: KeyboardEvent, node: string, target: HTMLElement): boolean {
     const direction = getArrowDirection(event);
     const { lab, callbacks } = this;
     switch (findShortcut('node', event)) {
       case 'neighbour':
-        return this.#goTo(findNearestNode(this.canvas.positions, name, direction));
+        return this.#focusIfAny(findNearestNode(this.canvas.positions, node, direction));
       case 'pan':
         callbacks.panBy(...getPanOffset(direction));
         return true;
       // Home goes to the first node, and End to the last.
       case 'ends':
-        return this.#goTo([...lab.cards.keys()].at(event.key === 'Home' ? 0 : -1));
+        return this.#focusIfAny([...lab.cards.keys()].at(event.key === 'Home' ? 0 : -1));
       case 'shell':
-        callbacks.openShell(name);
+        callbacks.openShell(node);
         return true;
       case 'select':
-        lab.selectNode(name);
+        lab.selectNode(node);
         return true;
       case 'zoom':
         callbacks.zoomBy(event.key === '-' ? 0.8 : 1.25);
@@ -90,20 +94,20 @@ export class CanvasKeys {
         callbacks.fit();
         return true;
       case 'menu':
-        return this.#openMenu(name, target);
+        return this.#openMenu(node, target);
       case null:
         return false;
     }
   }
 
-  #goTo(name: string | null | undefined): true {
-    if (name !== null && name !== undefined) this.callbacks.focusNode(name);
+  #focusIfAny(node: string | null | undefined): true {
+    if (node !== null && node !== undefined) this.callbacks.focusNode(node);
     return true;
   }
 
-  #openMenu(name: string, target: HTMLElement): true {
+  #openMenu(node: string, target: HTMLElement): true {
     const box = target.getBoundingClientRect();
-    this.callbacks.openMenu(name, { x: box.left, y: box.bottom + 4 });
+    this.callbacks.openMenu(node, { x: box.left, y: box.bottom + 4 });
     return true;
   }
 }

@@ -2,13 +2,13 @@ import { stripPrefixLength } from '../../../shared/network/network.ts';
 import { filterByIds, type IndexedNetwork, type NetworkObject } from './objects.ts';
 
 /**
- * Searches OVN's logical network, and returns the ids of the objects with the query in a name or an address, or at the
- * start of their UUID. Exact matches come first, so that `10.0.0.1` finds that port before `10.0.0.10`. A match in an
- * ACL, port group, route, NAT rule or load balancer finds the switch or router that has it.
+ * Searches OVN's logical network. Returns the ids of the objects that have the query in a name or an address, or at the
+ * start of their UUID. Exact matches come first, so `10.0.0.1` finds the port with that address before the one with
+ * `10.0.0.10`. A match in an ACL, port group, route, NAT rule or load balancer finds the switch or router that has it.
  */
 export function searchNetwork(network: IndexedNetwork, query: string): readonly string[] {
-  const needle = query.trim().toLowerCase();
-  if (needle === '') return [];
+  const normalisedQuery = query.trim().toLowerCase();
+  if (normalisedQuery === '') return [];
   const exactMatches: string[] = [];
   const partialMatches: string[] = [];
   const groupsByPort = new Map<string, readonly string[]>();
@@ -16,17 +16,16 @@ export function searchNetwork(network: IndexedNetwork, query: string): readonly 
     for (const port of ports) groupsByPort.set(port, [...(groupsByPort.get(port) ?? []), name]);
   for (const [id, object] of network.objects) {
     const texts = listSearchTexts(network, object, groupsByPort).map((text) => text.toLowerCase());
-    // A shorter query is not compared with UUIDs, because a few digits would match the start of a UUID by chance.
-    const isUuidPrefix = needle.length >= 6 && id.startsWith(needle);
-    if (texts.includes(needle) || isUuidPrefix) exactMatches.push(id);
-    else if (texts.some((text) => text.includes(needle))) partialMatches.push(id);
+    // A short query would match the start of some UUID by chance.
+    const isUuidPrefix = normalisedQuery.length >= 6 && id.startsWith(normalisedQuery);
+    if (texts.includes(normalisedQuery) || isUuidPrefix) exactMatches.push(id);
+    else if (texts.some((text) => text.includes(normalisedQuery))) partialMatches.push(id);
   }
   return [...exactMatches, ...partialMatches];
 }
 
 /**
- * Lists the searchable texts of an object. `owner` is a switch or router, and `port` is null if the object is the owner
- * itself. A port has its names and addresses. An owner has its names, rules and load balancers.
+ * Lists the searchable texts of an object: a switch or router (`owner`), or one of its ports.
  * @param groupsByPort for each port name, the names of the port groups that contain the port
  */
 function listSearchTexts(
@@ -37,11 +36,9 @@ function listSearchTexts(
   if (kind === 'switch' && port !== null) return [port.name, port.alias ?? '', port.mac ?? '', ...port.ips];
   if (kind === 'router' && port !== null)
     return [port.name, port.mac, ...port.networks, ...port.networks.map(stripPrefixLength)];
-  const balancers = filterByIds(network.loadBalancers, owner.loadBalancers).flatMap(({ name, alias = '', vips }) => [
-    name,
-    alias,
-    ...vips.map(({ vip }) => vip),
-  ]);
+  const balancerTexts = filterByIds(network.loadBalancers, owner.loadBalancers).flatMap(
+    ({ name, alias = '', vips }) => [name, alias, ...vips.map(({ vip }) => vip)],
+  );
   const ruleTexts =
     kind === 'switch'
       ? [
@@ -53,5 +50,5 @@ function listSearchTexts(
           ...owner.nat.map(({ externalIp }) => externalIp),
           ...owner.routes.filter((route) => route.kind === 'static').map(({ prefix }) => prefix),
         ];
-  return [owner.name, owner.alias ?? '', ...ruleTexts, ...balancers];
+  return [owner.name, owner.alias ?? '', ...ruleTexts, ...balancerTexts];
 }

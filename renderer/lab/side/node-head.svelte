@@ -22,29 +22,29 @@
     node: NodeView;
     tasks: NodeTasks;
     actions: ActionTasks;
-    breaks: BreakState;
+    breakState: BreakState;
     onOpenShell: (node: string) => void;
   }
-  let { node, tasks, actions, breaks, onOpenShell }: Props = $props();
+  let { node, tasks, actions, breakState, onOpenShell }: Props = $props();
 
   const lab = getLab();
   const words = labWords.node;
   const card = $derived(lab.cards.get(node.name));
-  const hasShell = $derived(node.state === 'running');
+  const canOpenShell = $derived(node.state === 'running');
   /** The engine action that undoes the node's fault, if the node is stopped, paused or cut. */
   const repairAction = $derived(
     tasks.listAllowedActions(node).find((action) => ['start', 'resume', 'reconnect'].includes(action)),
   );
   /**
-   * The safe way to bring back a former primary after a promotion, or null. It takes precedence as the primary button.
+   * The safe way to bring back a former primary after a promotion, or null. If present, it gets the highlighted button.
    */
   const rejoinRepair = $derived(tasks.findRejoinRepair(node.name));
-  /** The note beside the name: the node's state or what happened to the node, and for how long. */
+  /** The note beside the name: the node's state or its incident, and how long that has lasted. */
   const stateNote = $derived.by(() => {
-    const since = node.since === null ? '' : words.since(lab.now - node.since);
-    if (node.state === 'running') return words.running(node.cut, since);
+    const durationText = node.since === null ? '' : words.since(lab.now - node.since);
+    if (node.state === 'running') return words.running(node.cut, durationText);
     const stateText = card?.incident?.words ?? node.state;
-    return card?.incident && since !== '' ? words.incident(stateText, since) : stateText;
+    return card?.incident && durationText !== '' ? words.incident(stateText, durationText) : stateText;
   });
 </script>
 
@@ -55,7 +55,7 @@
       {#if rejoinRepair !== null}<Button kind="primary" small onclick={() => void rejoinRepair.run()}>
           {rejoinRepair.title}
         </Button>{/if}
-      {#if hasShell}
+      {#if canOpenShell}
         <Button
           kind={rejoinRepair === null ? 'primary' : 'plain'}
           small
@@ -67,7 +67,7 @@
       {/if}
       {#if repairAction !== undefined}
         <Button
-          kind={hasShell || tasks.isRisky(node.name, repairAction) ? 'plain' : 'primary'}
+          kind={canOpenShell || tasks.isRisky(node.name, repairAction) ? 'plain' : 'primary'}
           small
           icon={tasks.icon(repairAction)}
           busy={tasks.isBusy(node.name)}
@@ -76,14 +76,14 @@
           {tasks.shortTitle(node.name, repairAction)}
         </Button>
       {/if}
-      {#if breaks.has(node.name)}
-        <Button small icon={Zap} aria-label={words.breakName(node.name)} onclick={() => breaks.open(node.name)}>
+      {#if breakState.has(node.name)}
+        <Button small icon={Zap} aria-label={words.breakName(node.name)} onclick={() => breakState.open(node.name)}>
           {labWords.break.item}
         </Button>
       {/if}
       {#if actions.hasActions(node.name)}
-        {@const head = actions.getMenuHead(node.name)}
-        <Menu items={actions.items(node.name)} {head} name={head.title} kind="plain" align="start">
+        {@const menuHead = actions.getMenuHead(node.name)}
+        <Menu items={actions.items(node.name)} head={menuHead} name={menuHead.title} kind="plain" align="start">
           {#snippet trigger()}<Icon icon={ListChecks} size={14} /><span class="t12">
               {labWords.actions.item}
             </span>{/snippet}

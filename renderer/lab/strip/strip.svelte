@@ -11,39 +11,39 @@
   import Verdict from './verdict.svelte';
 
   /**
-   * The strip at the top of the lab screen: the headline, and a cell for each database (with more than four, only the
-   * three worst). It also announces changes of the headline to screen readers.
+   * The strip at the top of the lab screen: the headline, and a cell for each database. With more than four databases,
+   * only the three worst get a cell. It also announces changes of the headline to screen readers.
    */
   interface Props {
-    /** The progress of a deploy, e.g. `Step 3 of 11`. It replaces the headline until a database has formed. */
+    /** E.g. `Step 3 of 11`. Only set during a deploy, when it replaces the headline until a database has formed. */
     step?: string;
     /** Content at the right end. */
     children?: Snippet;
   }
-  let { step, children }: Props = $props();
+  let { step: deployProgress, children }: Props = $props();
 
   const lab = getLab();
   const view = $derived(lab.view);
-  // Only an election shows a running time, so read the clock only then. Otherwise the headline changes only with the
-  // view.
+  // Only during an election does the headline show an elapsed time, and so depend on the clock.
   const isElecting = $derived(view?.databases.some((database) => database.leaderlessSince !== undefined) === true);
-  /** The headline. Its `mark` is `ok` if it is green, and `run` while something is still in progress. */
   const verdict = $derived.by((): LabVerdict | null => {
     const computedVerdict = view === null ? null : computeVerdict(view, isElecting ? lab.nowFine : view.at);
-    if (step === undefined || computedVerdict?.mark === 'ok') return computedVerdict;
+    const isGreen = computedVerdict?.mark === 'ok';
+    const isInProgress = computedVerdict?.mark === 'run';
+    if (deployProgress === undefined || isGreen) return computedVerdict;
     // During a deploy, a headline that is not green is shown only if it reports a real fault.
-    if (view !== null && computedVerdict?.mark !== 'run' && hasFaultDuringDeploy(view)) return computedVerdict;
-    return formingVerdict(words.run.starting, step, computedVerdict?.cells ?? []);
+    if (view !== null && !isInProgress && hasFaultDuringDeploy(view)) return computedVerdict;
+    return formingVerdict(words.run.starting, deployProgress, computedVerdict?.cells ?? []);
   });
   const isPast = $derived(lab.past.shownTime !== null);
 
   /** The order of the cells' background colours (`ground`), worst first. */
-  const rankByGround = { danger: 0, warn: 1, none: 2 } as const;
+  const rankByBackground = { danger: 0, warn: 1, none: 2 } as const;
   const shownCells = $derived.by((): readonly StripCell[] => {
     const cells = verdict?.cells ?? [];
     if (cells.length <= 4) return cells;
-    const worst = [...cells].sort((a, b) => rankByGround[a.ground] - rankByGround[b.ground]).slice(0, 3);
-    return cells.filter((cell) => worst.includes(cell));
+    const worstCells = [...cells].sort((a, b) => rankByBackground[a.ground] - rankByBackground[b.ground]).slice(0, 3);
+    return cells.filter((cell) => worstCells.includes(cell));
   });
   const hiddenCells = $derived((verdict?.cells ?? []).filter((cell) => !shownCells.includes(cell)));
   const hiddenProblemCount = $derived(hiddenCells.filter((cell) => cell.ground !== 'none').length);

@@ -22,19 +22,25 @@ export class DirectEntry {
   }
 
   /**
-   * Adds a row for an engine call that is in progress, and updates it when the call settles. Handling a failure is left
-   * to the caller.
+   * Adds a row for an engine call that is in progress, and updates the row when the call settles. The caller must still
+   * handle a failure of the call.
    */
-  add(lines: readonly string[], pending: Promise<unknown>): void {
-    const row: HistoryRow = { on: 'engine', lines: [...lines], state: 'running', startedAt: Date.now(), endedAt: null };
-    const end = (state: HistoryRow['state']) =>
+  add(commandLines: readonly string[], engineCall: Promise<unknown>): void {
+    const row: HistoryRow = {
+      on: 'engine',
+      lines: [...commandLines],
+      state: 'running',
+      startedAt: Date.now(),
+      endedAt: null,
+    };
+    const endRow = (state: HistoryRow['state']) =>
       this.#update({
         rows: this.#entry.rows.map((one) => (one === row ? { ...row, state, endedAt: Date.now() } : one)),
       });
     this.#update({ rows: [...this.#entry.rows, row] });
-    pending.then(
-      () => end('done'),
-      () => end('failed'),
+    engineCall.then(
+      () => endRow('done'),
+      () => endRow('failed'),
     );
   }
 

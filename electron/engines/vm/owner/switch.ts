@@ -2,9 +2,9 @@ import type { Socket } from 'node:net';
 import type { LinkState } from '../../../../shared/model/link.ts';
 import { LinkFaultFilter } from './link-fault-filter.ts';
 
-/** How much is queued for a slow receiver. Further frames are dropped, as on any switch. */
+/** The most that is queued for a slow receiver. Further frames are dropped, as on any switch. */
 const maxQueuedBytes = 4 * 1024 * 1024;
-/** The size of a MAC address. A frame begins with the destination's and the source's. */
+/** The size of a MAC address. A frame begins with the destination address, followed by the source address. */
 const macBytes = 6;
 /** The size of the length prefix that QEMU sends before each frame (`-netdev stream`). */
 const lengthPrefixBytes = 4;
@@ -45,8 +45,8 @@ export class MachinePort {
     newSwitch?.add(this);
   }
 
-  send(frame: Buffer): void {
-    if (this.socket.writable && this.socket.writableLength < maxQueuedBytes) this.socket.write(frame);
+  send(prefixedFrame: Buffer): void {
+    if (this.socket.writable && this.socket.writableLength < maxQueuedBytes) this.socket.write(prefixedFrame);
   }
 }
 
@@ -60,7 +60,10 @@ export class EthernetSwitch {
   readonly #macTable = new Map<string, MachinePort>();
   #faultFilter = new LinkFaultFilter([]);
 
-  /** Reports the frames from and to a node as they enter the switch. Returns a function that stops this. */
+  /**
+   * Calls `onFrame` for each frame from or to a node, before link faults apply.
+   * @returns a function that removes the tap
+   */
   tap(node: string, onFrame: (frame: Buffer) => void): () => void {
     const tap = { node, onFrame };
     this.#taps.add(tap);
@@ -76,8 +79,8 @@ export class EthernetSwitch {
     for (const [address, learnedPort] of this.#macTable) if (learnedPort === port) this.#macTable.delete(address);
   }
 
-  set links(links: readonly LinkState[]) {
-    this.#faultFilter = new LinkFaultFilter(links);
+  set links(faults: readonly LinkState[]) {
+    this.#faultFilter = new LinkFaultFilter(faults);
   }
 
   /**

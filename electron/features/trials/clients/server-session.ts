@@ -16,14 +16,13 @@ export class ServerSession {
   readonly #connection: TestConnection;
   readonly #pendingRequestTimes: Millis[] = [];
   /** When the latest response arrived in the client's node. */
-  #arrivedAt: Millis | null = null;
+  #lastResponseAt: Millis | null = null;
   #roleSince: Millis = 0;
   #isClosed = false;
   /** The server's role. Null until the server has responded. */
   role: ServerRole | null = null;
   /** When the connection broke. */
   endedAt: Millis | null = null;
-  /** When the server last refused a write. */
   refusedAt: Millis | null = null;
   /** True if the last request got no response, and none has arrived since. */
   isUnresponsive = false;
@@ -31,7 +30,6 @@ export class ServerSession {
   lastRequestAt: Millis = Date.now();
   /** Whether a read is running. */
   isReading = false;
-  /** When the last read began. */
   readAt: Millis = 0;
 
   /** @param onChange called when the connection's state or the server's role changes */
@@ -41,9 +39,9 @@ export class ServerSession {
     onChange: () => void,
   ) {
     this.#connection = client.connect(remote, {
-      onArrival: (at) => (this.#arrivedAt = at ?? Date.now()),
+      onArrival: (at) => (this.#lastResponseAt = at ?? Date.now()),
       onRole: (role) => {
-        if (role !== this.role) this.#roleSince = this.#arrivedAt ?? Date.now();
+        if (role !== this.role) this.#roleSince = this.#lastResponseAt ?? Date.now();
         this.role = role;
         onChange();
       },
@@ -68,8 +66,8 @@ export class ServerSession {
   }
 
   /**
-   * The time since which the server has had a role that can receive writes, or null if it has none. It can still refuse
-   * them. The roles `follower` and `copy` only serve reads.
+   * The time since which the server has had a role that can receive writes, or null if it has none. The roles
+   * `follower` and `copy` only serve reads. A server with another role may still refuse a write.
    */
   get writableSince(): Millis | null {
     return this.open && this.role !== 'follower' && this.role !== 'copy' ? this.#roleSince : null;
@@ -88,7 +86,7 @@ export class ServerSession {
     try {
       const value = await request(this.#connection);
       this.isUnresponsive = false;
-      return { value, at: this.#arrivedAt ?? Date.now() };
+      return { value, at: this.#lastResponseAt ?? Date.now() };
     } catch (error) {
       if (error instanceof LabError && error.code === 'source/silent') this.isUnresponsive = true;
       throw error;

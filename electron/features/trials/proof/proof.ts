@@ -40,19 +40,13 @@ import { findHeldDaemons } from './held-daemons.ts';
 import { KillMeasurement } from './kill-measurement.ts';
 import { buildProofConsent, previewProof, readLabWithWarnings } from './preview.ts';
 
-/**
- * The durations of a proof:
- * - `steady`: how long a headline must be unchanged to count as stable.
- * - `started`: the timeout for the lab to recover after the killed node is started.
- * - `restored`: the timeout for the lab to recover after the snapshot is restored.
- * - `reconnected`: the timeout for the lab's daemons to reconnect at the end, checked every `pollInterval`.
- */
 const durationsMs = {
-  steady: 2000,
-  started: 90_000,
-  restored: 180_000,
-  reconnected: 30_000,
-  pollInterval: 500,
+  /** How long a headline must be unchanged to count as stable. */
+  stableHeadline: 2000,
+  recoveryAfterStartTimeout: 90_000,
+  recoveryAfterRestoreTimeout: 180_000,
+  reconnectTimeout: 30_000,
+  reconnectPollInterval: 500,
 } as const;
 
 interface ProofStores {
@@ -85,12 +79,12 @@ export async function planProof(
 class ProofRun implements TrialConductor {
   view: ProofView;
   readonly #snapshot: SnapshotId;
-  /** The lab before the first kill. `view` comes from the running observers, and `afresh` from newly started ones. */
+  /** The lab before the first kill. */
   #initialState: (ObservedLabState & { readonly afresh: LabView }) | null = null;
-  /** Whether the lab is in its initial state, apart from the snapshot that is still to be removed. */
+  /** False while a kill trial or the removal of the snapshot is unfinished. */
   #isRolledBack = true;
 
-  /** @param parameters `limit`: the seconds in which writes must work again after a kill */
+  /** @param parameters `limit` is the time in seconds within which writes must work again after a kill */
   constructor(
     { lab, headline, database, nodes, skipped }: ProofPreview,
     private readonly parameters: Pick<ProofParameters, 'limit' | 'force'>,
@@ -118,7 +112,7 @@ class ProofRun implements TrialConductor {
     });
     const lab = await readLabWithWarnings(deps, stage.lab);
     await stage.run(this.#buildGuardSteps(lab));
-    // The snapshot is marked with this process as its owner. `at` is the proof's start time.
+    // The snapshot is marked with this process as its owner. `at` becomes the proof's start time.
     const { at, ...owner } = thisProcess();
     this.#updateView({ at });
     try {
@@ -137,7 +131,7 @@ class ProofRun implements TrialConductor {
   }
 
   /**
-   * Builds the data-loss guard. It assumes crashes of all servers, because any proof can end with a restore, which
+   * Builds the steps of the guard. It assumes that all servers crash, because any proof can end with a restore, which
    * restarts them.
    */
   #buildGuardSteps(lab: TrialLab) {
@@ -145,8 +139,8 @@ class ProofRun implements TrialConductor {
     return buildFaultGuardSteps(
       lab,
       {
-        canPromote: (one) =>
-          one.promotedBy !== undefined && getTally(one).leaders.some((node) => nodesToKill.includes(node)),
+        canPromote: (database) =>
+          database.promotedBy !== undefined && getTally(database).leaders.some((node) => nodesToKill.includes(node)),
         crashesServers: true,
       },
       buildProofConsent(this.view.lab, this.parameters.force === true),
@@ -161,13 +155,12 @@ class ProofRun implements TrialConductor {
     const { deps } = stage;
     this.#updateView({ current: node });
     const lab = await stage.runStep(`steady:${node}`, 'Wait for a steady headline', async ({ signal }) => {
-      // No minimum duration is needed here: the prediction is taken after the first write, and the headline has to be
-      // stable then.
+      // The headline need not have been stable for long, because the prediction is only taken after the first write.
       const view = await waitForStableHeadline(deps, stage.lab, { signal, steady: 0 });
       return { ...(await readLabWithWarnings(deps, stage.lab)), view };
     });
-    // The trial's record is stored so that `quorate finish` can clean up after an interruption. Its `clients` are the
-    // nodes through which the test rows can then be removed, and `hasBegun` means that faults may have been injected.
+    // The record lets `quorate finish` clean up after an interruption. It removes the test rows through the nodes in
+    // `clients`.
     const record = { ...createTrialRecord('proof', lab.found, { clients: listServingNodes(lab) }), hasBegun: true };
     const trial = new Trial(deps, lab, record, this.stores.open);
     const measurement = new KillMeasurement(deps, lab, node, trial);
@@ -238,9 +231,9 @@ class ProofRun implements TrialConductor {
       // A persistent change ends the wait at once, because the snapshot has to be restored anyway.
       const unmet = (view: LabView) =>
         measurement.persistentChange === null ? describeIncompleteRecovery(measurement.viewBeforeKill, view) : null;
-      const missing = await stage.waitFor(task, durationsMs.started, unmet);
-      if (missing === null) return measurement.persistentChange;
-      return `the lab was not as before within ${stage.scaleTimeout(durationsMs.started) / 1000} s (${missing})`;
+      const unmetReason = await stage.waitFor(task, durationsMs.recoveryAfterStartTimeout, unmet);
+      if (unmetReason === null) return measurement.persistentChange;
+      return `the lab was not as before within ${stage.scaleTimeout(durationsMs.recoveryAfterStartTimeout) / 1000} s (${unmetReason})`;
     });
   }
 
@@ -249,16 +242,19 @@ class ProofRun implements TrialConductor {
     const steps = await planRestoreSteps(stage.deps, this.#snapshot);
     const restoreNote = `The snapshot was restored after the trial of ${node}, because ${reason}.`;
     this.#updateView({ restores: [...this.view.restores, restoreNote] });
-    // A timeout is no failure. Something that only worked until the next restart never comes back, and the proof's
-    // result lists it as a change.
-    const settle = async (task: StepTaskContext) => {
-      await stage.waitFor(task, durationsMs.restored, (view) =>
+    // A timeout is not a failure here. Some things stop working for good when their node restarts, and the proof's
+    // result lists them as changes.
+    const waitForRecovery = async (task: StepTaskContext) => {
+      await stage.waitFor(task, durationsMs.recoveryAfterRestoreTimeout, (view) =>
         describeRemainingOutage(this.#initialState?.view ?? view, view),
       );
     };
     const releaseTerminals = stage.deps.holdTerminals?.(stage.lab);
     try {
-      await stage.run([...steps, workStep(`settled:${node}`, 'Wait until everything works as before', settle)]);
+      await stage.run([
+        ...steps,
+        workStep(`settled:${node}`, 'Wait until everything works as before', waitForRecovery),
+      ]);
     } finally {
       releaseTerminals?.();
     }
@@ -296,9 +292,9 @@ class ProofRun implements TrialConductor {
   }
 }
 
-/** Returns the lab's view once its headline is stable, and the daemons that are stopped or paused (`heldDaemons`). */
+/** Waits until the lab's headline is stable. Returns the view, and the daemons that are stopped or paused. */
 async function observeLab({ deps, lab }: TrialStage, { signal }: StepTaskContext): Promise<ObservedLabState> {
-  const view = await waitForStableHeadline(deps, lab, { signal, steady: durationsMs.steady });
+  const view = await waitForStableHeadline(deps, lab, { signal, steady: durationsMs.stableHeadline });
   return { view, heldDaemons: await findHeldDaemons(deps.engine, await deps.labs.find(lab)) };
 }
 
@@ -310,21 +306,21 @@ const inspectWithNewObservers = ({ deps, lab }: TrialStage): Promise<LabView> =>
  * observers cannot tell, because after seeing a kill they give daemons time to reconnect before they warn. A timeout is
  * no failure: the comparison that follows lists what has changed.
  */
-async function waitUntilReconnected(stage: TrialStage, task: StepTaskContext, initial: LabView): Promise<void> {
-  await new ConditionWaiter(durationsMs.pollInterval).waitAtMost(
+async function waitUntilReconnected(stage: TrialStage, task: StepTaskContext, initialView: LabView): Promise<void> {
+  await new ConditionWaiter(durationsMs.reconnectPollInterval).waitAtMost(
     task,
-    stage.scaleTimeout(durationsMs.reconnected),
+    stage.scaleTimeout(durationsMs.reconnectTimeout),
     async () => {
-      const missing = describeIncompleteRecovery(initial, await inspectWithNewObservers(stage));
-      task.note(missing ?? '');
-      return missing === null;
+      const unmetReason = describeIncompleteRecovery(initialView, await inspectWithNewObservers(stage));
+      task.note(unmetReason ?? '');
+      return unmetReason === null;
     },
   );
 }
 
 /**
- * Whether a client wrote to several servers (`marked`) of a database without elections. Two active replicas do not
- * replicate the removal of rows to each other, so some rows would remain.
+ * Whether a client wrote to several servers of a database without elections. Two active replicas do not replicate the
+ * removal of rows to each other, so some rows would remain.
  */
 function hasWrittenToSeveralServers({ lab, clients }: Trial): boolean {
   const database = findWrittenDatabase(lab, lab.view);

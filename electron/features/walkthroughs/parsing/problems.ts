@@ -7,17 +7,14 @@ export class ProblemCollector {
   readonly #errors = new Map<string, ValidationProblem>();
   readonly #warnings = new Map<string, ValidationProblem>();
 
-  /**
-   * Records a validation error, which makes the file unusable.
-   * @param at the position; nodes of the Markdown parser have it as `position.start`
-   */
-  add(at: TextPosition | undefined, message: string, fix?: string): void {
-    record(this.#errors, at, message, fix);
+  /** Records a validation error, which makes the file unusable. */
+  add(position: TextPosition | undefined, message: string, fix?: string): void {
+    recordProblem(this.#errors, position, message, fix);
   }
 
   /** Records a warning about something that may not do what the author meant. The file can still be used. */
-  warn(at: TextPosition | undefined, message: string, fix?: string): void {
-    record(this.#warnings, at, message, fix);
+  warn(position: TextPosition | undefined, message: string, fix?: string): void {
+    recordProblem(this.#warnings, position, message, fix);
   }
 
   /** The validation errors, in the order of the file. */
@@ -37,13 +34,13 @@ export class ProblemCollector {
   }
 }
 
-function record(
+function recordProblem(
   problems: Map<string, ValidationProblem>,
-  at: TextPosition | undefined,
+  position: TextPosition | undefined,
   message: string,
   fix?: string,
 ): void {
-  const { line, column } = at ?? { line: 1, column: 1 };
+  const { line, column } = position ?? { line: 1, column: 1 };
   problems.set(`${line}:${column}:${message}`, { line, column, message, ...(fix === undefined ? {} : { fix }) });
 }
 
@@ -60,8 +57,8 @@ function sortAndLimit(
 /** The text of a problem: what is wrong, and how to correct it. */
 export type ProblemText = readonly [message: string, fix?: string];
 
-/** Reports a problem at a position that the creator of the function has chosen. */
-export type ReportProblem = (...why: ProblemText) => void;
+/** Reports a problem at a position that is already bound to the function. */
+export type ReportProblem = (...text: ProblemText) => void;
 
 /** Formats a problem like a compiler, e.g. `first-lab.md:12:1: This check has no condition.` */
 export const formatProblemLine = (file: string, { line, column, message, fix }: ValidationProblem): string =>

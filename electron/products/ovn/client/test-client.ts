@@ -18,32 +18,34 @@ export interface TlsFiles {
 /**
  * Creates the test client with which drills and experiments write to the Northbound database from a node.
  * @param tls the paths of the client's TLS files in its node; null for plain TCP
- * @param endpoints `address` is the only address that clients know; by default they know all servers. `socket` is the
- *   path of the server's Unix socket in its node
+ * @param endpoints with `sharedAddress`, the client connects only to that address instead of to each server.
+ *   `socketPath` is the server's Unix socket in the client's node
  */
 export function createNorthboundClient(
-  from: ClientNode,
+  clientNode: ClientNode,
   tls: TlsFiles | null,
   endpoints: { readonly address?: string; readonly socket?: string } = {},
 ): TestClient {
   const { address, socket = '/var/run/ovn/ovnnb_db.sock' } = endpoints;
-  const local = { address: `unix:${socket}`, node: from.node };
-  const { sockets, subnets, nodes } = from;
+  const localEndpoint = { address: `unix:${socket}`, node: clientNode.node };
+  const { sockets, subnets, nodes } = clientNode;
   const transport = tls === null ? 'tcp' : 'ssl';
   const remotes =
     address === undefined
       ? nodes.map((node) => ({ address: `${transport}:${getNodeAddresses(node, subnets).address['mgmt']}:6641`, node }))
       : [{ address, node: null }];
-  // The path `peer:ADDRESS [CERTIFICATE KEY AUTHORITY]` makes the client's node open the connection.
+  // A path of the form `peer:ADDRESS [CERTIFICATE KEY CA]` makes the relay in the client's node connect to that
+  // address.
   const tlsPathsSuffix = tls === null ? '' : ` ${tls.certificate} ${tls.key} ${tls.authority}`;
   const getSocketPath = (remote: ServerEndpoint) =>
-    remote === local ? socket : `peer:${remote.address}${tlsPathsSuffix}`;
+    remote === localEndpoint ? socket : `peer:${remote.address}${tlsPathsSuffix}`;
   return {
     remotes,
-    local,
+    local: localEndpoint,
     connect: (remote, events) =>
-      connectOvsdb(remote.address, sockets.open(getSocketPath(remote)), events, getClientTimeouts(from)),
-    // Leaves a request in the node, which deletes the rows of these series if the connection to Quorate is lost.
+      connectOvsdb(remote.address, sockets.open(getSocketPath(remote)), events, getClientTimeouts(clientNode)),
+    // Stores a request in the node's relay. If the connection to Quorate is lost, the relay sends it, which deletes the
+    // rows of these series.
     cleanUpIfKilled: (series) => {
       const request = {
         id: 'clean-up',

@@ -9,32 +9,33 @@ import type { ObservedLab } from '../../../core/observers/observed-lab.ts';
 import type { Observations } from '../../../core/observers/observer.ts';
 import { getDemoPortName } from '../workloads/demo-ports.ts';
 
-/** The time after its start during which a node may still be connecting its port. */
+/** How long after its start a node may still be connecting its workload port. */
 const startupGraceMs = 10_000;
 
 /** The logical switch that a deploy creates, with a port `vmK` for each node-K. */
-const demoSwitch = 'ls0';
+const demoSwitchName = 'ls0';
 
 /**
- * Marks as unfinished, with a warning, the members whose workload port is not connected because the run that added them
- * was interrupted. Finishing the lab connects the port.
+ * Finds the members whose workload port is not connected, because the run that added them was interrupted. Marks them
+ * as unfinished, and adds a warning for each. `quorate finish` connects the port.
  */
 export function addUnfinishedMembers(
   observations: Observations,
   { request, nodes, now }: Pick<ObservedLab, 'request' | 'nodes' | 'now'>,
 ): Observations {
-  const unfinished = listNodesWithoutPort(observations.logical ?? null, nodes.all, request, now());
-  if (unfinished.length === 0) return observations;
+  const unfinishedNodes = listNodesWithoutPort(observations.logical ?? null, nodes.all, request, now());
+  if (unfinishedNodes.length === 0) return observations;
   return {
     ...observations,
-    unfinished: new Set(unfinished),
-    warnings: [...observations.warnings, ...unfinished.map((node) => unboundPortWarning(request.name, node))],
+    unfinished: new Set(unfinishedNodes),
+    warnings: [...observations.warnings, ...unfinishedNodes.map((node) => buildUnboundPortWarning(request.name, node))],
   };
 }
 
 /**
- * Lists the running nodes that have a chassis but no connected workload port. Both databases must respond, because
- * earlier responses may be stale. If the user has replaced the demo switch, no workload ports are expected.
+ * Lists the running nodes that have a chassis but no connected workload port. Nodes that have just started or are cut
+ * are left out. The list is empty if the lab has no demo network, or if a database does not respond, since its earlier
+ * responses may be stale.
  */
 function listNodesWithoutPort(
   logical: LogicalView | null,
@@ -44,7 +45,7 @@ function listNodesWithoutPort(
 ): readonly string[] {
   if (request.settings['demo'] !== true || logical === null || !logical.nb.answers || !logical.sb.answers) return [];
   const { switches, chassis, ports } = logical;
-  const isDemoReplaced = switches.length > 0 && !switches.some(({ name }) => name === demoSwitch);
+  const isDemoReplaced = switches.length > 0 && !switches.some(({ name }) => name === demoSwitchName);
   if (isDemoReplaced) return [];
   const chassisNames = new Set(chassis.flatMap(({ name, hostname }) => [name, hostname]));
   const boundPortNames = new Set(ports.filter(({ node }) => node !== null).map(({ name }) => name));
@@ -55,7 +56,7 @@ function listNodesWithoutPort(
     .filter((node) => chassisNames.has(node) && !boundPortNames.has(getDemoPortName(node)));
 }
 
-const unboundPortWarning = (lab: string, node: string): Warning => ({
+const buildUnboundPortWarning = (lab: string, node: string): Warning => ({
   code: 'port/unbound',
   unfinished: true,
   message: `${node} is a member, but its workload port ${getDemoPortName(node)} is not connected.`,

@@ -27,8 +27,8 @@ export interface OvnLayout extends OvnFolders {
 export const debianOvnFolders: OvnFolders = { runDir: '/var/run/ovn', dataDir: '/var/lib/ovn' };
 
 /** Returns the start of an `ovs-appctl` command for a database server. */
-export const appctlScript = ({ runDir }: OvnFolders, id: DatabaseId = 'nb'): string =>
-  `ovs-appctl -t ${runDir}/ovn${id}_db.ctl`;
+export const appctlScript = ({ runDir }: OvnFolders, databaseId: DatabaseId = 'nb'): string =>
+  `ovs-appctl -t ${runDir}/ovn${databaseId}_db.ctl`;
 
 /** Returns a command that sends a signal to the Northbound server. */
 export const signalNorthboundScript = ({ runDir }: OvnFolders, signal: string): string =>
@@ -40,8 +40,8 @@ export const removeRemoteScript = (layout: OvnLayout): string =>
 
 /**
  * Returns a script that moves the Northbound's file to a small file system (/dev/shm), restarts the server, and fills
- * that file system. Before filling it, the script waits until the server knows its leader again, because by then the
- * server has written its new term to the file.
+ * that file system. The restarted server must still be able to write its new term, so the script waits until the server
+ * knows its leader before it fills the disk.
  */
 export const fillNorthboundDiskScript = (layout: OvnLayout): string => `${layout.stopCommand}
 mv ${layout.dataDir}/ovnnb_db.db /dev/shm/ && ln -s /dev/shm/ovnnb_db.db ${layout.dataDir}/
@@ -51,31 +51,35 @@ while [[ $(${appctlScript(layout)} cluster/status OVN_Northbound 2>&1) == *'Lead
 ${fillSmallDisk}`;
 
 /**
- * Returns a script to run on all nodes at once. Whichever server leads transfers its leadership to an arbitrary other
- * one, until the server with this address leads.
- * `$leading` is the leader's id, or `self`. The `grep` finds the leader's line in the status, e.g.
- * `5d1a (5d1a at ssl:10.0.0.11:6643) (self)`.
+ * Returns a script that makes the server with this address the leader. It runs on all nodes at once: whichever server
+ * leads hands over to an arbitrary other one, until the right one leads.
+ * `$leading` is the leader's id, or `self`. The first `grep` finds the leader's line in the status, e.g.
+ * `5d1a (5d1a at ssl:10.0.0.11:6643) (self)`, and the second checks its address.
  */
-export const moveLeadershipScript = (layout: OvnFolders, id: DatabaseId, address: string): string => `while :; do
-  status=$(${appctlScript(layout, id)} cluster/status OVN_${id === 'nb' ? 'North' : 'South'}bound)
+export const moveLeadershipScript = (
+  layout: OvnFolders,
+  databaseId: DatabaseId,
+  address: string,
+): string => `while :; do
+  status=$(${appctlScript(layout, databaseId)} cluster/status OVN_${databaseId === 'nb' ? 'North' : 'South'}bound)
   leading=$(sed -n 's/^Leader: //p' <<<"$status")
   if grep -E "^ +$leading |[(]$leading[)]" <<<"$status" | grep -F ":${address}:"; then break; fi
-  [ "$leading" != self ] || ${appctlScript(layout, id)} cluster/failure-test transfer-leadership
+  [ "$leading" != self ] || ${appctlScript(layout, databaseId)} cluster/failure-test transfer-leadership
   sleep 1
 done`;
 
 /**
- * A script that makes a server on a full disk fail. A few writes still fit into the last block of the database file, so
- * it adds 30 switches.
+ * A script that makes a server on a full disk fail. It adds 30 switches, because the first few writes still fit into
+ * the last block of the database file.
  */
 export const bulkWriteScript = 'for i in $(seq 30); do ovn-nbctl --timeout=5 ls-add "much-$i" || break; done';
 
 /**
  * Returns a script that replaces the certificate for the key with this path prefix, e.g. `/etc/ovn/node-1`.
- * @param signing options of `openssl req`. Without any, the certificate is self-signed
+ * @param signingOptions options of `openssl req`. Without any, the certificate is self-signed
  */
-export const replaceCertificateScript = (pathPrefix: string, signing = ''): string =>
-  `openssl req -x509 -key ${pathPrefix}-privkey.pem -subj /CN=replaced ${signing} -out ${pathPrefix}-cert.pem && touch ${pathPrefix}-cert.pem ${pathPrefix}-privkey.pem`;
+export const replaceCertificateScript = (pathPrefix: string, signingOptions = ''): string =>
+  `openssl req -x509 -key ${pathPrefix}-privkey.pem -subj /CN=replaced ${signingOptions} -out ${pathPrefix}-cert.pem && touch ${pathPrefix}-cert.pem ${pathPrefix}-privkey.pem`;
 
 /** Returns the options of `openssl req` for a certificate that this authority has signed, and that has expired. */
 export const expiredCertificateOptions = (certificate: string, key: string): string =>

@@ -1,10 +1,11 @@
 /**
- * The protocol version of OpenFlow 1.5. This file encodes and decodes the few messages needed to test a tunnel
- * (OpenFlow Switch Specification 1.5.1, chapter 7). ovn-controller uses this version, so every integration bridge
- * accepts it.
+ * The version number of OpenFlow 1.5. ovn-controller uses this version, so every integration bridge accepts it.
+ *
+ * This file encodes and decodes the few messages needed to test a tunnel (OpenFlow Switch Specification 1.5.1, chapter
+ * 7).
  */
 
-const version = 6;
+const openFlow15Version = 6;
 const headerBytes = 8;
 
 /** The message types of `enum ofp_type`. */
@@ -21,7 +22,7 @@ export const openFlowMessageType = {
 } as const;
 
 /** `OFPMP_PORT_STATS`, the type of the multipart request for a port's counters. */
-const portStatistics = 4;
+const portStatsMultipartType = 4;
 /** `OFPP_CONTROLLER`, the input port of a packet that an OpenFlow client injects. */
 const controllerPort = 0xfffffffd;
 
@@ -34,7 +35,7 @@ export interface OpenFlowMessage {
 
 /** Encodes a message. Its header has the version (1 byte), the type (1), the total length (2) and the id (4). */
 export function encodeOpenFlow({ type, id, body }: OpenFlowMessage): Buffer {
-  const header = Buffer.from([version, type, 0, 0, 0, 0, 0, 0]);
+  const header = Buffer.from([openFlow15Version, type, 0, 0, 0, 0, 0, 0]);
   header.writeUInt16BE(headerBytes + body.length, 2);
   header.writeUInt32BE(id, 4);
   return Buffer.concat([header, body]);
@@ -48,7 +49,7 @@ export function decodeOpenFlow(bytes: Buffer): {
   const messages: OpenFlowMessage[] = [];
   let rest = bytes;
   while (rest.length >= headerBytes) {
-    // The minimum ensures progress even if a header has an invalid length.
+    // A length below that of the header is invalid, and would make the loop run forever.
     const length = Math.max(headerBytes, rest.readUInt16BE(2));
     if (rest.length < length) break;
     messages.push({ type: rest.readUInt8(1), id: rest.readUInt32BE(4), body: rest.subarray(headerBytes, length) });
@@ -59,10 +60,14 @@ export function decodeOpenFlow(bytes: Buffer): {
 
 /** Builds the body of an `ofp_packet_out` that sends an Ethernet frame without payload out of these ports. */
 export function buildPacketOut(ports: readonly number[], etherType: number): Buffer {
-  // No buffer id; the length of the actions (set below); a match of 12 bytes with the input port (set below); padding.
-  const head = Buffer.from('ffffffff' + '00000000' + '0001000c' + '80000004' + '00000000' + '00000000', 'hex');
-  head.writeUInt16BE(16 * ports.length, 4);
-  head.writeUInt32BE(controllerPort, 16);
+  const noBufferId = 'ffffffff';
+  // The zeros of the next two are placeholders, which are overwritten below.
+  const actionsLength = '00000000';
+  const inputPortMatch = '0001000c' + '80000004' + '00000000';
+  const padding = '00000000';
+  const packetOutHeader = Buffer.from(noBufferId + actionsLength + inputPortMatch + padding, 'hex');
+  packetOutHeader.writeUInt16BE(16 * ports.length, 4);
+  packetOutHeader.writeUInt32BE(controllerPort, 16);
   const outputs = ports.map((port) => {
     // An `ofp_action_output`: type 0, length, port.
     const action = Buffer.alloc(16);
@@ -73,24 +78,23 @@ export function buildPacketOut(ports: readonly number[], etherType: number): Buf
   // Destination, source and EtherType.
   const frame = Buffer.from('ffffffffffff' + '020000000000' + '0000', 'hex');
   frame.writeUInt16BE(etherType, 12);
-  return Buffer.concat([head, ...outputs, frame]);
+  return Buffer.concat([packetOutHeader, ...outputs, frame]);
 }
 
 /** Builds the body of the request for the counters of one port. */
 export function buildPortStatsRequest(port: number): Buffer {
   const body = Buffer.alloc(16);
-  body.writeUInt16BE(portStatistics, 0);
+  body.writeUInt16BE(portStatsMultipartType, 0);
   body.writeUInt32BE(port, 8);
   return body;
 }
 
 /**
- * Parses the port and `rx_packets` from the reply to {@link buildPortStatsRequest}. Returns null if the bridge has no
- * such port.
+ * Parses the port and its count of received packets from the reply to {@link buildPortStatsRequest}. Returns null if
+ * the bridge has no such port.
  */
 export function parsePortStatsReply(body: Buffer): readonly [port: number, received: number] | null {
-  // After the multipart header of 8 bytes comes an `ofp_port_stats`, with the port at its offset 4 and `rx_packets` at
-  // 16.
-  if (body.length < 32 || body.readUInt16BE(0) !== portStatistics) return null;
+  // Offsets in the body: 0 multipart type, 12 port, 24 `rx_packets`.
+  if (body.length < 32 || body.readUInt16BE(0) !== portStatsMultipartType) return null;
   return [body.readUInt32BE(12), Number(body.readBigUInt64BE(24))];
 }

@@ -34,34 +34,33 @@ export interface MembershipFacts {
 }
 
 /**
- * Builds the `DatabaseView` of Corosync's membership, with one replica per node, as that node sees its partition.
- * Corosync has no leader. The node shown as leader is Pacemaker's designated controller (DC), if the node itself
- * reports that it is the DC.
- * On a busy machine, a slow node must not look like an election or a lost quorum. So in the cases below, a node is
- * marked as `asking`: its response is still expected.
+ * Builds the `DatabaseView` of Corosync's membership. Each node is a replica, and reports the partition that it is in.
+ * Corosync has no leader, so Pacemaker's designated controller (DC) is shown as the leader, if that node itself reports
+ * that it is the DC.
+ * On a busy machine, a slow node must not look like an election or a lost quorum. Such a node is marked as `asking`:
+ * its response is still expected.
  */
 export function buildCorosyncView(nodeFacts: readonly MembershipFacts[], leaderlessSince: Millis | null): DatabaseView {
   const servers = listKnownServers(nodeFacts);
-  // Corosync's own number of needed votes is used, because with `two_node` one of two is enough (votequorum(5)).
+  // The needed votes are read from one node's Corosync, preferably a quorate one. They are not always a majority: with
+  // `two_node`, one of two is enough (votequorum(5)).
   const respondingNodes = nodeFacts.filter(({ answers, clusterView }) => answers && clusterView?.corosync != null);
   const referenceNode = respondingNodes.find(({ clusterView }) => clusterView?.corosync?.quorate) ?? respondingNodes[0];
-  const needed = referenceNode?.clusterView?.corosync?.needed;
-  // Only Pacemaker knows the DC, so the DC is unknown if Pacemaker responds on no node.
+  const neededVotes = referenceNode?.clusterView?.corosync?.needed;
   const isDcUnknown = !nodeFacts.some(({ answers, clusterView }) => answers && clusterView?.pacemaker != null);
-  // If too few nodes respond to Quorate for a quorum, but Corosync on the reference node has one, then the members that
-  // it lists must be present. Their responses are only late.
+  // Corosync has a quorum although too few nodes respond to Quorate. So the members that it lists are present, and
+  // their responses are only late.
   const lateMembers =
-    referenceNode?.clusterView?.corosync?.quorate === true && respondingNodes.length < (needed ?? 0)
+    referenceNode?.clusterView?.corosync?.quorate === true && respondingNodes.length < (neededVotes ?? 0)
       ? referenceNode.clusterView.corosync.members
       : [];
-  // If a node's Pacemaker does not respond, the node is marked as `asking` if it may be the DC: either the DC is
-  // unknown, or other nodes name this node as the DC.
   const isNamedAsDc = (node: string) =>
     nodeFacts.some(({ answers, clusterView }) => answers && clusterView?.pacemaker?.dc === node);
   const replicas = nodeFacts.map((facts): Replica => {
     const isPacemakerUnresponsive =
       facts.answers && facts.clusterView?.unresponsiveDaemons.includes('pacemaker') === true;
-    if ((isDcUnknown || isNamedAsDc(facts.node)) && isPacemakerUnresponsive)
+    const mayBeDc = isDcUnknown || isNamedAsDc(facts.node);
+    if (mayBeDc && isPacemakerUnresponsive)
       return { ...buildReplica({ ...facts, answers: false }, servers), asking: true };
     const replica = buildReplica(facts, servers);
     const isLate = replica.kind === 'unknown' && lateMembers.some(({ name }) => name === facts.node);
@@ -70,8 +69,8 @@ export function buildCorosyncView(nodeFacts: readonly MembershipFacts[], leaderl
   return {
     ...corosyncMembership,
     electionTimer: null,
-    ...(needed === undefined ? {} : { needed }),
-    ...withoutQuorum(referenceNode?.clusterView?.pacemaker?.noQuorumPolicy),
+    ...(neededVotes === undefined ? {} : { needed: neededVotes }),
+    ...getBehaviourWithoutQuorum(referenceNode?.clusterView?.pacemaker?.noQuorumPolicy),
     ...(leaderlessSince === null ? {} : { leaderlessSince }),
     replicas,
   };
@@ -81,17 +80,17 @@ export function buildCorosyncView(nodeFacts: readonly MembershipFacts[], leaderl
  * Returns how Pacemaker behaves without a quorum, for the policies that keep the databases running (`no-quorum-policy`
  * in pacemaker-schedulerd(7)).
  */
-function withoutQuorum(policy: string | undefined): Pick<DatabaseView, 'withoutQuorum'> {
+function getBehaviourWithoutQuorum(policy: string | undefined): Pick<DatabaseView, 'withoutQuorum'> {
   if (policy === 'ignore') return { withoutQuorum: 'continues' };
   return policy === 'freeze' ? { withoutQuorum: 'freezes' } : {};
 }
 
 /**
- * Lists all configured nodes, running or not. corosync-cfgtool only lists ids, so the names come from the other tools.
- * If Corosync runs nowhere, the list is read from the nodes' corosync.conf.
+ * Lists all configured nodes, running or not. Their ids come from the links that corosync-cfgtool reports, or from
+ * corosync.conf if Corosync runs nowhere. The links have no names, so those come from the other sources.
  */
 function listKnownServers(nodeFacts: readonly MembershipFacts[]): readonly KnownServer[] {
-  const names = new Map<string, string>();
+  const namesById = new Map<string, string>();
   const ids = new Set<string>();
   const isCorosyncRunning = nodeFacts.some(({ answers, clusterView }) => answers && clusterView?.links != null);
   for (const { answers, clusterView } of nodeFacts) {
@@ -101,22 +100,22 @@ function listKnownServers(nodeFacts: readonly MembershipFacts[]): readonly Known
       ...(clusterView.pacemaker?.nodes ?? []),
       ...(clusterView.corosync?.members ?? []),
     ])
-      names.set(id, name);
+      namesById.set(id, name);
     if (!isCorosyncRunning) for (const { id } of clusterView.configuredNodes) ids.add(id);
     // The last known links of an unresponsive node may list nodes that have been removed since.
     if (isCorosyncRunning && !answers) continue;
     for (const { id } of clusterView.links?.links[0]?.nodes ?? []) ids.add(id);
   }
   return [...ids].toSorted().map((id) => {
-    const name = names.get(id) ?? null;
+    const name = namesById.get(id) ?? null;
     const node = nodeFacts.find((one) => one.node === name)?.node ?? null;
     return { id, address: name ?? `nodeid ${id}`, node };
   });
 }
 
 /**
- * Describes one node's Corosync as a replica. Its links are formatted like Raft connections: `->2` works, `(->2)` does
- * not.
+ * Describes one node's Corosync as a replica. Its connections are formatted like those of Raft: `->2` works, `(->2)`
+ * does not.
  */
 function buildReplica(facts: MembershipFacts, servers: readonly KnownServer[]): Replica {
   const { node, answers, clusterView, cut, asking } = facts;
@@ -125,6 +124,8 @@ function buildReplica(facts: MembershipFacts, servers: readonly KnownServer[]): 
   const dc = clusterView?.pacemaker?.dc ?? null;
   const ownServer = corosync === null ? undefined : servers.find(({ id }) => id === corosync.nodeId);
   const leads = corosync === null ? null : dc === node;
+  const lacksOwnConfiguration = clusterView?.configuredNodes.length === 0;
+  const knowsNoServers = corosync === null && (!isConfigured || lacksOwnConfiguration);
   let role: string | null = null;
   let status: string | null = null;
   if (corosync !== null) {
@@ -134,7 +135,7 @@ function buildReplica(facts: MembershipFacts, servers: readonly KnownServer[]): 
   }
   return createReplica({
     node,
-    kind: getKind(facts, leads === true, isConfigured),
+    kind: classifyNode(facts, leads === true, isConfigured),
     role,
     status,
     connected: corosync?.quorate ?? null,
@@ -148,21 +149,24 @@ function buildReplica(facts: MembershipFacts, servers: readonly KnownServer[]): 
         .filter(({ id }) => id !== ownServer?.id)
         .map(({ id, state }) => (state === 'connected' ? `->${id}` : `(->${id})`)),
     ),
-    // The list of servers is empty for a node outside the cluster. It is also empty for a node that the others list,
-    // but that has no configuration of its own, which happens if pcs was interrupted.
-    servers: corosync === null && (!isConfigured || clusterView?.configuredNodes.length === 0) ? [] : servers,
+    // pcs can be interrupted after the others list a node, but before that node gets its own configuration.
+    servers: knowsNoServers ? [] : servers,
     source: 'corosync-quorumtool, corosync-cfgtool and crm_mon',
     observedAt: facts.lastAnswerAt,
-    // A member whose Corosync is stopped counts as not responding. A node outside the cluster needs no Corosync to
-    // count as responding.
+    // A member whose Corosync is stopped counts as not responding. A node outside the cluster is not expected to run
+    // Corosync.
     answers: answers && (corosync !== null || !isConfigured),
     ...(cut ? { cut: true as const } : {}),
     ...(asking ? { asking: true as const } : {}),
   });
 }
 
-/** Classifies a node: by the engine's state, then by whether its Corosync runs, and otherwise as the DC or a voter. */
-function getKind({ state, answers, clusterView }: MembershipFacts, leads: boolean, isConfigured: boolean): ReplicaKind {
+/** Classifies a node by the engine's state, then by whether its Corosync runs, and otherwise as the DC or a voter. */
+function classifyNode(
+  { state, answers, clusterView }: MembershipFacts,
+  leads: boolean,
+  isConfigured: boolean,
+): ReplicaKind {
   if (state === 'paused') return 'frozen';
   if (state === 'stopped' || state === 'gone') return 'gone';
   if (state !== 'running' || !answers) return 'unknown';

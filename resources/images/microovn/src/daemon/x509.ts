@@ -24,15 +24,15 @@ export interface CertificateRequest {
   readonly subject: DistinguishedName;
   readonly days: number;
   /**
-   * Whether the certificate can sign certificates. Any other certificate is valid both for a TLS server and for a TLS
-   * client, because every OVN daemon is both.
+   * Whether the certificate can sign certificates. If not, it is valid both for a TLS server and for a TLS client,
+   * because every OVN daemon is both.
    */
   readonly isCa?: boolean;
   /** DNS names and IP addresses of the subject alternative name. */
   readonly alternativeNames?: readonly string[];
   /** The CA that signs it. Default: self-signed. */
   readonly issuer?: KeyPair;
-  /** Start of validity. Default: now. */
+  /** Default: now. */
   readonly from?: Date;
 }
 
@@ -45,9 +45,10 @@ const TLS_CLIENT_OID = '1.3.6.1.5.5.7.3.2';
 const attributeOids = { O: '2.5.4.10', OU: '2.5.4.11', CN: '2.5.4.3' } as const;
 
 /**
- * Creates an ECDSA P-256 key and its certificate (RFC 5280). The certificate is encoded by hand, in ASN.1 DER, because
- * `node:crypto` cannot create certificates and an `openssl` process takes 20 ms for each.
- * MicroOVN uses P-384, with which every signature of a handshake would take ten times as long.
+ * Creates an ECDSA P-256 key and its certificate (RFC 5280). The real MicroOVN uses P-384, but its signatures take ten
+ * times as long.
+ * The certificate is encoded by hand, in ASN.1 DER, because `node:crypto` cannot create certificates and an `openssl`
+ * process takes 20 ms for each.
  * @throws Error if OVN's TLS does not support the issuer's type of key
  */
 export function issueCertificate(request: CertificateRequest): KeyPair {
@@ -55,15 +56,15 @@ export function issueCertificate(request: CertificateRequest): KeyPair {
   const subject = encodeName(request.subject);
   const { signer, issuerName } =
     request.issuer === undefined ? { signer: privateKey, issuerName: subject } : loadIssuer(request.issuer);
-  const from = request.from ?? new Date();
-  const algorithm = signatureAlgorithm(signer);
+  const validFrom = request.from ?? new Date();
+  const algorithm = getSignatureAlgorithm(signer);
   const body = derSequence(
     // The version (2 means X.509 v3), then the serial number.
     der(derTag.explicit(0), derUnsigned(Buffer.from([2]))),
     derUnsigned(randomBytes(16)),
     algorithm.identifier,
     issuerName,
-    derSequence(derTime(from), derTime(new Date(from.getTime() + request.days * 86_400_000))),
+    derSequence(derTime(validFrom), derTime(new Date(validFrom.getTime() + request.days * 86_400_000))),
     subject,
     publicKey.export({ type: 'spki', format: 'der' }),
     // The extensions are the field with tag 3.
@@ -82,14 +83,14 @@ interface Issuer {
  * Issuers are cached, because loading one takes as long as generating a key, and a CA signs several certificates in a
  * row.
  */
-const issuers = new WeakMap<KeyPair, Issuer>();
+const issuerCache = new WeakMap<KeyPair, Issuer>();
 
 function loadIssuer(pair: KeyPair): Issuer {
-  const issuer = issuers.get(pair) ?? {
+  const issuer = issuerCache.get(pair) ?? {
     signer: createPrivateKey(pair.key),
     issuerName: readEncodedSubject(pair.certificate),
   };
-  issuers.set(pair, issuer);
+  issuerCache.set(pair, issuer);
   return issuer;
 }
 
@@ -101,10 +102,7 @@ function encodeName(name: DistinguishedName): Uint8Array {
   );
 }
 
-/**
- * Encodes the X.509 extensions that say what a certificate may be used for, and its alternative names. A reader must
- * reject a certificate that has a critical extension which it does not understand.
- */
+/** Encodes the X.509 extensions that say what a certificate may be used for, and its alternative names. */
 function encodeExtensions(request: CertificateRequest): readonly Uint8Array[] {
   const derTrue = der(derTag.boolean, Buffer.from([0xff]));
   const encodeExtension = (id: string, value: Uint8Array, isCritical: boolean) =>
@@ -114,20 +112,19 @@ function encodeExtensions(request: CertificateRequest): readonly Uint8Array[] {
   const alternativeNameExtensions =
     names.length === 0
       ? []
-      : [encodeExtension(ALTERNATIVE_NAME_OID, derSequence(...names.map(generalName)), notCritical)];
+      : [encodeExtension(ALTERNATIVE_NAME_OID, derSequence(...names.map(encodeAlternativeName)), notCritical)];
   if (request.isCa === true) {
     return [
       // The basic constraint `cA` is true.
       encodeExtension(BASIC_CONSTRAINTS_OID, derSequence(derTrue), critical),
-      // The bits of digitalSignature, keyCertSign and cRLSign. The second argument is the number of unused bits at the
-      // end.
+      // The key usages digitalSignature, keyCertSign and cRLSign. The last 1 bit of the byte is unused.
       encodeExtension(KEY_USAGE_OID, derBitString(Buffer.from([0x86]), 1), critical),
       ...alternativeNameExtensions,
     ];
   }
   return [
     encodeExtension(BASIC_CONSTRAINTS_OID, derSequence(), critical),
-    // Only the bit of digitalSignature.
+    // The key usage digitalSignature. The last 7 bits of the byte are unused.
     encodeExtension(KEY_USAGE_OID, derBitString(Buffer.from([0x80]), 7), critical),
     encodeExtension(EXTENDED_KEY_USAGE_OID, derSequence(derOid(TLS_SERVER_OID), derOid(TLS_CLIENT_OID)), notCritical),
     ...alternativeNameExtensions,
@@ -135,7 +132,7 @@ function encodeExtensions(request: CertificateRequest): readonly Uint8Array[] {
 }
 
 /** Encodes an alternative name as an IP address (tag 7) or a DNS name (tag 2). */
-function generalName(name: string): Uint8Array {
+function encodeAlternativeName(name: string): Uint8Array {
   if (isIPv4(name)) return der(derTag.implicit(7), Buffer.from(name.split('.').map(Number)));
   return der(derTag.implicit(2), Buffer.from(name, 'ascii'));
 }
@@ -144,7 +141,7 @@ function generalName(name: string): Uint8Array {
  * Returns the encoded algorithm for signing with a key, and the name of its digest: ecdsa-with-SHA384,
  * sha384WithRSAEncryption, or Ed25519, which needs no separate digest.
  */
-function signatureAlgorithm(key: KeyObject): { identifier: Uint8Array; digest: string | null } {
+function getSignatureAlgorithm(key: KeyObject): { identifier: Uint8Array; digest: string | null } {
   switch (key.asymmetricKeyType) {
     case 'ec':
       return { identifier: derSequence(derOid('1.2.840.10045.4.3.3')), digest: 'sha384' };
@@ -157,10 +154,13 @@ function signatureAlgorithm(key: KeyObject): { identifier: Uint8Array; digest: s
   }
 }
 
-/** The encoded subject. The issuer name in a certificate must have exactly the same bytes. */
+/**
+ * Returns the encoded subject of a CA's certificate. The certificates that it issues must name their issuer with
+ * exactly these bytes.
+ */
 function readEncodedSubject(certificate: string): Uint8Array {
-  const [outer] = parseDerElements(new X509Certificate(certificate).raw);
-  const [body] = parseDerElements(outer?.contents ?? Buffer.alloc(0));
+  const [certificateElement] = parseDerElements(new X509Certificate(certificate).raw);
+  const [body] = parseDerElements(certificateElement?.contents ?? Buffer.alloc(0));
   // The subject follows the version, serial number, algorithm, issuer and validity.
   const subject = parseDerElements(body?.contents ?? Buffer.alloc(0))[5];
   if (subject === undefined) throw new Error('the certificate has no subject');
@@ -179,27 +179,26 @@ function toPem(bytes: Uint8Array): string {
  * Fingerprints are cached, because each request is checked against the certificates of all members, and parsing a
  * certificate is slow.
  */
-const fingerprints = new Map<string, string>();
+const fingerprintCache = new Map<string, string>();
 
 /** SHA-256 over the certificate, 64 lower-case hex digits. */
 export function fingerprint(certificate: string | X509Certificate): string {
   if (typeof certificate !== 'string') return certificate.fingerprint256.replaceAll(':', '').toLowerCase();
-  const digest = fingerprints.get(certificate) ?? fingerprint(new X509Certificate(certificate));
-  fingerprints.set(certificate, digest);
+  const digest = fingerprintCache.get(certificate) ?? fingerprint(new X509Certificate(certificate));
+  fingerprintCache.set(certificate, digest);
   return digest;
 }
 
 /**
- * Returns why a pair cannot be used as a CA, or null if it can.
- * @param pair PEM. The certificate can be followed by others
+ * Returns why a pair cannot be used as a CA, or null if it can. Only the first certificate of a PEM chain is checked.
  */
 export function findCaProblem(pair: KeyPair): string | null {
   try {
     const certificate = new X509Certificate(pair.certificate);
     const key = createPrivateKey(pair.key);
     // Throws for an unsupported type of key.
-    signatureAlgorithm(key);
-    // X509_check_ca(3): also false if there is a keyUsage without keyCertSign.
+    getSignatureAlgorithm(key);
+    // `ca` is also false if the key usage lacks keyCertSign (X509_check_ca(3)).
     if (!certificate.ca) return 'the certificate is not a CA with the right to sign certificates';
     if (!certificate.checkPrivateKey(key)) return 'the private key does not belong to the certificate';
     if (Date.parse(certificate.validTo) < Date.now()) return 'the certificate has expired';
