@@ -28,8 +28,8 @@ export function packTar(files: readonly TarFile[]): Promise<Buffer> {
 type Archive = Buffer | NodeJS.ReadableStream;
 
 /**
- * Returns the entries of an archive for iteration. An entry has to be read or resumed before the next one comes. The
- * archive is closed when the loop is left.
+ * Returns the entries of an archive for iteration. The next entry only comes after the current one was read, or skipped
+ * with `resume`. The archive is closed when the loop is left.
  */
 function openEntries(archive: Archive): Extract {
   const entries = extract();
@@ -56,11 +56,13 @@ async function visitFolderEntries(archive: Archive, visit: (name: string, entry:
   let folder: string | null = null;
   for await (const entry of openEntries(archive)) {
     const { name, type } = entry.header;
-    if (folder === null && type !== 'directory') return false;
-    // The first entry's name, with exactly one slash at its end.
+    const isFirstEntry = folder === null;
+    if (isFirstEntry && type !== 'directory') return false;
+    // The first entry sets the folder's name, which gets exactly one slash at its end.
     folder ??= name.replace(/\/?$/, '/');
     const relativeName = name.slice(folder.length).replace(/\/$/, '');
-    if (relativeName !== '' && !relativeName.includes('/')) await visit(relativeName, entry);
+    const isDirectChild = relativeName !== '' && !relativeName.includes('/');
+    if (isDirectChild) await visit(relativeName, entry);
     entry.resume();
   }
   return true;

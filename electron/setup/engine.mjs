@@ -30,57 +30,59 @@ export const needsDocker = () => !isEngineChosen() && canInstall() && docker.has
  * Makes sure that a container engine is usable. If none responds, it starts the installed Docker daemon, or installs
  * docker.io. If Docker denies access, it adds the user to its group. See `prefersDocker` for a machine that also has
  * Podman. All these changes need root or sudo, and the user's permission.
- * @param {string} cli the path of the built command line
+ * @param {string} cliPath the path of the built command line
  * @param {'docker' | 'any'} kind `docker` for the tests; `any` includes an installed Podman, whose service Quorate
  *   starts itself
  * @throws SetupError (exit code 3) with the fix if there is no engine afterwards
  */
-export async function ensureEngine(cli, kind) {
-  const health = detectEngine(cli, isEngineChosen() ? 'any' : kind);
-  if (health.state !== 'ready') return repairDocker(cli, health);
-  // An engine responds. If that is Podman, it may still be worth starting an installed Docker, unless Docker runs
-  // already.
-  if (!prefersDocker(health)) return describeReady(health);
-  const dockerHealth = detectEngine(cli, 'docker');
+export async function ensureEngine(cliPath, kind) {
+  const health = detectEngine(cliPath, isEngineChosen() ? 'any' : kind);
+  if (health.state !== 'ready') return makeDockerUsable(cliPath, health);
+  // An engine responds. If it is Podman, starting an installed Docker may still be better.
+  if (!shouldStartDockerBesidePodman(health)) return describeReady(health);
+  const dockerHealth = detectEngine(cliPath, 'docker');
   if (dockerHealth.state === 'ready') return describeReady(health);
   try {
     const podmanProblem = health.notes?.find(({ fix }) => fix !== '');
-    return await repairDocker(cli, dockerHealth, podmanProblem === undefined ? '' : `${podmanProblem.message} `);
+    return await makeDockerUsable(
+      cliPath,
+      dockerHealth,
+      podmanProblem === undefined ? '' : `${podmanProblem.message} `,
+    );
   } catch (error) {
     // The exit code 130 means that the user pressed Ctrl-C.
     if (!(error instanceof SetupError) || error.exitCode === 130) throw error;
-    // Continue with Podman. Podman can still run some labs, and Quorate refuses the other labs with the fix.
+    // Continue with Podman, which can run some labs. For the other labs, Quorate refuses and shows the fix.
     return `${describeReady(health)}\n    ${error.message.split('\n')[0]}${error.fix ? `\n    → ${error.fix}` : ''}`;
   }
 }
 
-/** Formats the remark for an engine that is ready. @param {Health} health */
+/** Returns the set-up's status text for an engine that is ready. @param {Health} health */
 const describeReady = (health) => `${health.engine} ${health.version} responds`;
 
 /**
  * Whether to start the installed Docker although Podman responds.
- * - If Podman has a problem with a known fix, it is worth prompting the user.
- * - Otherwise Docker is only started with `--yes`.
- * - Even with `--yes`, Docker is not started if Podman has no problems (`notes`) and is running containers, because
- *   Docker would change the packet filter under those containers.
+ * - If Podman has a problem with a known fix: yes, the user is prompted.
+ * - Otherwise only with `--yes`, and only if Podman has some problem or runs no containers. Docker would change the
+ *   packet filter under running containers.
  * @param {Health} health
  */
-function prefersDocker({ engine, notes = [] }) {
+function shouldStartDockerBesidePodman({ engine, notes: problems = [] }) {
   if (engine !== 'podman' || isEngineChosen() || !canBeRoot() || !isOnPath('dockerd')) return false;
-  if (notes.some(({ fix }) => fix !== '')) return true;
-  return isPreapproved() && (notes.length > 0 || !spawnSync('podman', ['ps', '--quiet'], { encoding: 'utf8' }).stdout);
+  if (problems.some(({ fix }) => fix !== '')) return true;
+  const hasRunningContainers = () => Boolean(spawnSync('podman', ['ps', '--quiet'], { encoding: 'utf8' }).stdout);
+  return isPreapproved() && (problems.length > 0 || !hasRunningContainers());
 }
 
 /**
  * Makes Docker usable: installs it, starts it, or gives the user access to it, whichever is needed.
- * @param {string} cli
+ * @param {string} cliPath
  * @param {Health} health why Docker cannot be used
  * @param {string} [reason] text to put before the prompt
  */
-async function repairDocker(cli, health, reason = '') {
+async function makeDockerUsable(cliPath, health, reason = '') {
   const noEngineError = new SetupError(health.message, health.fix, 3);
-  // There are three cases: Docker denies access, Docker is installed but not running, or Docker is missing. In the
-  // last case, `askToInstallDocker` asks for permission and returns the function that installs it.
+  // There are three cases: Docker denies access, it is installed but not running, or it is missing.
   if (isEngineChosen() || !canBeRoot()) throw noEngineError;
   if (health.state === 'denied') {
     if (!canJoinDockerGroup(health)) throw noEngineError;
@@ -92,21 +94,23 @@ async function repairDocker(cli, health, reason = '') {
     const groupText = isRoot() ? '' : `, and if necessary ${docker.describeJoiningDockerGroup()}`;
     await askPermission(`${reason}Docker is installed, but it does not respond. Start it${groupText}?`, health.fix);
     await docker.startDocker();
-  } else if (canInstall()) await (await docker.askToInstallDocker([]))();
-  else throw noEngineError;
-  return waitForDocker(cli);
+  } else if (canInstall()) {
+    const installDocker = await docker.askToInstallDocker([]);
+    await installDocker();
+  } else throw noEngineError;
+  return waitForDocker(cliPath);
 }
 
 /**
  * Waits until Docker responds to this user, and adds the user to its group if it denies access. Call it only if the
  * user has agreed to that.
- * @param {string} cli the path of the built command line
+ * @param {string} cliPath the path of the built command line
  * @throws SetupError (exit code 3) after 60 s
  */
-export async function waitForDocker(cli) {
+export async function waitForDocker(cliPath) {
   const deadline = Date.now() + 60_000;
   for (;;) {
-    const health = detectEngine(cli, 'docker');
+    const health = detectEngine(cliPath, 'docker');
     if (health.state === 'ready') return describeReady(health);
     if (Date.now() > deadline)
       throw new SetupError(
@@ -127,9 +131,9 @@ const canJoinDockerGroup = ({ tried = [] }) =>
  * Returns the health of the engine by running `quorate doctor --json`, since the app knows every location in which an
  * engine can be.
  */
-function detectEngine(cli, kind) {
+function detectEngine(cliPath, kind) {
   const env = kind === 'any' ? process.env : { ...process.env, QUORATE_ENGINE: kind };
-  const { stdout, stderr } = spawnSync(process.execPath, [cli, 'doctor', '--json'], { encoding: 'utf8', env });
+  const { stdout, stderr } = spawnSync(process.execPath, [cliPath, 'doctor', '--json'], { encoding: 'utf8', env });
   try {
     return JSON.parse(stdout).engine;
   } catch (cause) {

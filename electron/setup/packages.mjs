@@ -7,10 +7,10 @@ import { isOnPath, SetupError } from './say.mjs';
 /**
  * The apt command. It waits for the dpkg lock, which unattended-upgrades often holds on a machine that has just booted.
  */
-const apt = ['env', 'DEBIAN_FRONTEND=noninteractive', 'apt-get', '-o', 'DPkg::Lock::Timeout=600'];
+const aptArgv = ['env', 'DEBIAN_FRONTEND=noninteractive', 'apt-get', '-o', 'DPkg::Lock::Timeout=600'];
 const installArgs = ['install', '-y', '--no-install-recommends'];
 /**
- * The one `apt-get update` of this run. Resolves to apt's error message if it failed, and otherwise to its output.
+ * The one `apt-get update` of this process. Resolves to apt's error message if it failed, and otherwise to its output.
  * @type {Promise<string> | undefined}
  */
 let aptUpdate;
@@ -26,7 +26,10 @@ export function listMissingPackages(names) {
 /** Whether this process can install Debian packages: as root or with sudo, on a system with apt. */
 export const canInstall = () => canBeRoot() && isOnPath('apt-get');
 
-/** Lists the packages with which this user can build Debian's image without a registry. */
+/**
+ * Lists the packages that this user needs to build the Debian base image locally, instead of pulling it from a
+ * registry.
+ */
 export const bootstrapPackages = () => ['mmdebstrap', 'debian-archive-keyring', ...(isRoot() ? [] : ['uidmap'])];
 
 /** Reads a system file. Returns an empty string if this system does not have it. @param {string} path */
@@ -39,7 +42,7 @@ export function readSystemFile(path) {
 }
 
 /**
- * Installs missing Debian packages, with the user's permission.
+ * Installs missing Debian packages, with the user's permission. Resolves to a status text for the set-up's output.
  * @param {readonly string[]} names
  * @throws SetupError as {@link askToInstall} and {@link installPackages} do
  */
@@ -54,8 +57,8 @@ export async function ensurePackages(names) {
  * Asks for permission to install packages, and for the sudo password.
  * @param {readonly string[]} missing
  * @param {string} questionSuffix the end of the question, e.g. `, and start Docker`
- * @throws SetupError with the command to run if this user cannot install packages or does not want to, or if apt
- *   would remove other packages, as installing `docker.io` does with `docker-desktop`
+ * @throws SetupError if this user cannot install packages or declines, or if apt would remove other packages. For
+ *   example, installing `docker.io` removes `docker-desktop`
  */
 export async function askToInstall(missing, questionSuffix = '') {
   const packageList = missing.join(' ');
@@ -70,20 +73,22 @@ export async function askToInstall(missing, questionSuffix = '') {
 }
 
 /**
- * Updates the package lists and installs the packages, without prompting. Never removes a package.
+ * Updates the package lists and installs the packages, without prompting. Never removes a package. Resolves to a status
+ * text for the set-up's output.
  * @param {readonly string[]} missing
  * @throws SetupError with apt's output
  */
 export async function installPackages(missing) {
-  // A failed update is not fatal: one broken source fails it, although the packages may come from another one.
-  aptUpdate ??= runAsRoot([...apt, 'update', '-qq']).catch((error) => error.message);
-  const updateError = await aptUpdate;
+  // A failed update is not fatal: one broken source makes it fail, although another source may have the packages.
+  aptUpdate ??= runAsRoot([...aptArgv, 'update', '-qq']).catch((error) => error.message);
+  const updateOutput = await aptUpdate;
   try {
-    await runAsRoot([...apt, ...installArgs, '--no-remove', '-qq', ...missing]);
+    await runAsRoot([...aptArgv, ...installArgs, '--no-remove', '-qq', ...missing]);
   } catch (error) {
-    // Simulate again, because with the updated lists apt may want to remove packages.
+    // The installation may have failed because, with the updated lists, apt wants to remove packages. That has its own
+    // error.
     assertNoRemovals(missing);
-    throw new SetupError(`${updateError}${error.message}`, formatRootCommand(`apt-get install ${missing.join(' ')}`));
+    throw new SetupError(`${updateOutput}${error.message}`, formatRootCommand(`apt-get install ${missing.join(' ')}`));
   }
   return `installed ${missing.join(' ')}`;
 }
@@ -93,11 +98,11 @@ function assertNoRemovals(missing) {
   // The exit code is ignored, because the simulation fails if there are no package lists yet.
   const { stdout } = spawnSync('apt-get', ['-s', ...installArgs, ...missing], { encoding: 'utf8' });
   // E.g. `Remv docker-desktop [4.38.0]`
-  const removed = [...stdout.matchAll(/^(?:Remv|Purg) (\S+)/gm)].map(([, name]) => name);
-  if (removed.length === 0) return;
+  const packagesToRemove = [...stdout.matchAll(/^(?:Remv|Purg) (\S+)/gm)].map(([, name]) => name);
+  if (packagesToRemove.length === 0) return;
   throw new SetupError(
-    `To install ${missing.join(', ')}, apt would remove ${removed.join(', ')}. Nothing was changed.`,
-    `If ${removed.join(', ')} can run containers, start it as its user, and run this again as that user.`,
+    `To install ${missing.join(', ')}, apt would remove ${packagesToRemove.join(', ')}. Nothing was changed.`,
+    `If ${packagesToRemove.join(', ')} can run containers, start it as its user, and run this again as that user.`,
     3,
   );
 }

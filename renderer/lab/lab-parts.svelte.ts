@@ -30,7 +30,7 @@ import { DiskTasks } from './breaking/disk-tasks.svelte.ts';
 
 /**
  * Creates and wires together the state and task objects of one lab screen. It also has the operations that several of
- * them share: opening a shell, an upload or the logs.
+ * them share: opening a terminal, an upload or the logs.
  */
 export class LabScreenServices {
   readonly captures: CaptureState;
@@ -65,12 +65,12 @@ export class LabScreenServices {
     shell: Shell,
     private readonly lab: LabState,
   ) {
-    const options = new TerminalOptions(localStorage, navigator.platform);
+    const terminalOptions = new TerminalOptions(localStorage, navigator.platform);
     this.captures = new CaptureState(shell, lab, () => {
       lab.resize({ dockShown: true });
       this.dock.show('capture');
     });
-    this.dock = new DockState(shell, lab, this.captures, sessionStorage, options, (event) =>
+    this.dock = new DockState(shell, lab, this.captures, sessionStorage, terminalOptions, (event) =>
       this.keys.handleTerminalKey(event),
     );
     this.labTasks = new LabTasks(shell);
@@ -105,7 +105,7 @@ export class LabScreenServices {
     this.firstSteps = new FirstStepsState(lab, this, localStorage);
     this.walkthrough = new WalkthroughState(shell, lab, this, localStorage);
     this.recording = new RecordingState(shell, lab.name);
-    // The callback makes sure that a shell is open. It returns false while no node is running.
+    // The callback makes sure that a terminal is open. It returns false while no node is running.
     this.challenge = new ChallengeState(shell, lab.name, () => {
       const node = lab.liveView?.nodes.find(({ state }) => state === 'running');
       if (node === undefined) return false;
@@ -125,30 +125,31 @@ export class LabScreenServices {
     return this.lab.hasSelection && !this.doubleClick.isWaiting;
   }
 
-  /** Shows a shell on a node and focuses it. */
-  readonly openShell = (node: string): void => this.typeInto(node, '');
+  /** Shows a terminal on a node and focuses it. */
+  readonly openShell = (node: string): void => this.typeInto(node, /* command */ '');
 
   /**
-   * Types a command into a shell on a node, without pressing Enter.
-   * @param busy the keys of shells that must not receive the command
+   * Shows and focuses a terminal on a node, and types a command into it, without pressing Enter.
+   * @param command empty to type nothing
+   * @param busyTerminalKeys the terminals that must not receive the command
    */
-  readonly typeInto = (node: string, command: string, busy: readonly string[] = []): void => {
+  readonly typeInto = (node: string, command: string, busyTerminalKeys: readonly string[] = []): void => {
     this.lab.resize({ dockShown: true });
-    const session = this.dock.openShell(node, busy);
+    const session = this.dock.openShell(node, busyTerminalKeys);
     if (command !== '') session.type(command);
     void tick().then(() => session.focus());
   };
 
   /**
-   * Shows a shell on a node without focusing it.
-   * @param key the shell to prefer, if it is open in this page
+   * Shows a terminal on a node without focusing it.
+   * @param preferredKey the key of the terminal to prefer, if it is open in this page
    */
-  showShell(node: string, key: string | null = null): void {
-    const shells = this.dock.tabs.shells.filter((shell) => shell.node === node);
-    const existingShell = shells.find((shell) => shell.key === key) ?? shells[0];
+  showShell(node: string, preferredKey: string | null = null): void {
+    const terminals = this.dock.tabs.shells.filter((terminal) => terminal.node === node);
+    const existingTerminal = terminals.find((terminal) => terminal.key === preferredKey) ?? terminals[0];
     this.lab.resize({ dockShown: true });
-    if (existingShell === undefined) this.dock.newShell(node);
-    else this.dock.show(existingShell.key);
+    if (existingTerminal === undefined) this.dock.newShell(node);
+    else this.dock.show(existingTerminal.key);
   }
 
   /** Opens the dialog that uploads files to a node. @param files the files that were dropped on the node, if any */

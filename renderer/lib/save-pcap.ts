@@ -3,16 +3,18 @@ import { fromBase64 } from './base64.ts';
 import { saveText } from './save-text.ts';
 
 /**
- * Fetches a pcap file from the backend part by part, and saves it as a download.
+ * Fetches a pcap file from the backend chunk by chunk, and saves it as a download.
  * @param name the file name without an extension
- * @throws the errors of `fetchPart`
+ * @param fetchChunk fetches the chunk at a cursor, which starts at 0. Each chunk has the cursor of the next one, or
+ *   null
+ * @throws the errors of `fetchChunk`
  */
-export async function savePcap(name: string, fetchPart: (from: number) => Promise<PcapChunk>): Promise<void> {
-  const parts: Uint8Array<ArrayBuffer>[] = [];
-  for (let from: number | null = 0; from !== null;) {
-    const part: PcapChunk = await fetchPart(from);
-    parts.push(fromBase64(part.base64));
-    from = part.next;
+export async function savePcap(name: string, fetchChunk: (cursor: number) => Promise<PcapChunk>): Promise<void> {
+  const chunkBytes: Uint8Array<ArrayBuffer>[] = [];
+  for (let cursor: number | null = 0; cursor !== null;) {
+    const chunk: PcapChunk = await fetchChunk(cursor);
+    chunkBytes.push(fromBase64(chunk.base64));
+    cursor = chunk.next;
   }
-  saveText(`${name}.pcap`, new Blob(parts), 'application/vnd.tcpdump.pcap');
+  saveText(`${name}.pcap`, new Blob(chunkBytes), 'application/vnd.tcpdump.pcap');
 }

@@ -22,40 +22,41 @@ import type { LabRecipe, RecipeCard } from '../model/recipe-card.ts';
 import type { TerminalInfo } from '../model/terminal.ts';
 import { labNameInput, runIdInput, terminalIdInput, walkthroughName } from './names.ts';
 
-/** The inputs of the topics. A topic sends the current value immediately, then again after changes. */
+/**
+ * The input schema of each topic. A topic sends its current value immediately, and again after each change. The
+ * comments describe that value.
+ */
 export const topicSchemas = {
   engine: v.strictObject({}),
-  /** `recipe.list`, and again when any process has added, removed or tested a recipe. */
+  /** The result of the call `recipe.list`. It changes when any process adds, removes or tests a recipe. */
   recipes: v.strictObject({}),
-  /** `lab.recipe`, and again after each change. */
+  /** The result of the call `lab.recipe`. */
   labRecipe: labNameInput,
   /** The state of the node image of each recipe, or why it could not be built. */
   images: v.strictObject({}),
-  /**
-   * The latest output line while the sidecar image is being built, which link faults and captures need. Null at other
-   * times.
-   */
+  /** The latest output line of the build of the sidecar image. Null while that image is not being built. */
   netImage: v.strictObject({}),
   labs: v.strictObject({}),
   /**
-   * The view of a lab. Its observers run while it is watched. `boundPortsOnly` leaves out the logical ports that are
-   * not bound to a node, which screens do not need. `usage: false` turns off the measurement of CPU and memory.
+   * The view of a lab. The lab's observers run while this topic has a subscriber.
+   * - `boundPortsOnly` leaves out the logical ports that are not bound to a node, which screens do not need.
+   * - `usage: false` turns off the measurement of CPU and memory.
    */
   lab: v.strictObject({ lab: v.string(), boundPortsOnly: v.optional(v.boolean()), usage: v.optional(v.boolean()) }),
-  /** The logical network of a lab with OVN, and again after each change. */
+  /** The logical network of a lab with OVN. */
   network: labNameInput,
   /** All events so far, then new ones, in batches. */
   events: labNameInput,
   /**
-   * The last lines of the logs of all nodes or of one node, then new lines, in batches. With `long`, it begins with
-   * more lines of each file.
+   * The last lines of the logs of all nodes or of one node, then new lines, in batches. With `long`, the first batch
+   * reaches further back.
    */
   logs: v.strictObject({ lab: v.string(), node: v.optional(v.string()), long: v.optional(v.boolean()) }),
   /** The packet capture of a lab, without its packets. */
   capture: labNameInput,
   /** The state of Keep writing in a lab, even after it has ended; null if it was never on. */
   writing: labNameInput,
-  /** What a node is doing for `data.preview` or `data.save`; null at first. */
+  /** The progress text of a `data.preview` or `data.save` call. Null until there is one. */
   dataProgress: transferId,
   run: runIdInput,
   /** Runs that are running or waiting for the user. */
@@ -64,22 +65,22 @@ export const topicSchemas = {
   history: labNameInput,
   /** Files of the state folder that were damaged, and have been set aside. */
   damaged: v.strictObject({}),
-  /** Failures to store a result: null at first, and then the cause of each failure. */
+  /** The cause of the latest failure to store a result. Null until there is a failure. */
   notStored: v.strictObject({}),
   /** The results of this user's labs, newest first, including those from the command line. */
   results: v.strictObject({}),
-  /** The figures of the experiments among the results. */
+  /** The measurements of those results that are experiments. */
   experiments: v.strictObject({}),
   terminal: terminalIdInput,
-  /** The shipped walkthroughs and the user's own that were started, with the progress. */
+  /** The walkthroughs that ship with Quorate, and those of the user's own that were started, each with its progress. */
   walkthroughs: v.strictObject({}),
-  /** The walkthrough of a lab; null if it has none. Its checks run only while somebody watches this topic. */
+  /** The walkthrough of a lab; null if it has none. Its checks run only while this topic has a subscriber. */
   walkthrough: labNameInput,
   /** The challenge of a lab, even if another process started it; null if it has none. */
   challenge: labNameInput,
   /** When the recording of a walkthrough draft began in a lab; null if there is no recording. */
   recording: labNameInput,
-  /** A walkthrough as its file is now, and after each change of the file. */
+  /** A walkthrough as it is currently written in its file. */
   walkthroughFile: v.strictObject(walkthroughName),
 } as const;
 

@@ -26,11 +26,12 @@ export async function runDiskCommand(
   if (fault.is === 'wipe')
     await requireConsent(cli, options, `Erase the data of ${formatList(nodes)} in ${lab}?`, 'Nothing was erased.');
   await breakDisks(cli, { lab, nodes: [...nodes], fault, force: options.force === true });
-  // A `bad` disk misbehaves until it is healed, whereas a wipe happens once.
-  const result =
-    fault.is === 'bad' ? `the disk ${describeDiskFaults(fault)}, until \`quorate heal ${lab}\`` : 'has lost its data';
-  printResult(cli, 'node-change', { lab, nodes, action: fault.is === 'bad' ? 'disk' : 'wipe' }, () =>
-    nodes.map((node) => `${lab} ${node}: ${result}`),
+  const lastsUntilHealed = fault.is === 'bad';
+  const resultText = lastsUntilHealed
+    ? `the disk ${describeDiskFaults(fault)}, until \`quorate heal ${lab}\``
+    : 'has lost its data';
+  printResult(cli, 'node-change', { lab, nodes, action: lastsUntilHealed ? 'disk' : 'wipe' }, () =>
+    nodes.map((node) => `${lab} ${node}: ${resultText}`),
   );
 }
 

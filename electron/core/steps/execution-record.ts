@@ -10,11 +10,13 @@ import type { Step } from './step.ts';
 const maxOutputChars = 16 * 1024;
 
 /**
- * The state of one command, with its secrets unmasked. It leaves the backend only through
- * {@link ExecutionRecord.views}, which masks them, or when the user reveals it.
+ * The state of one command, with its secrets unmasked. They stay in the backend unless the user reveals them:
+ * {@link ExecutionRecord.buildStepViews} masks them.
  */
 export interface CommandRecord {
+  /** Where the command runs: a node, or `engine`. */
   on: string;
+  /** The command as a user would type it. */
   line: string;
   state: StepState;
   startedAt: Millis | null;
@@ -45,13 +47,10 @@ export interface StepRecord {
   isFinal?: true;
 }
 
-/**
- * The state of all steps of one run, finished and planned, with their commands and output. The executor updates it, and
- * `views` presents it with secrets masked.
- */
+/** The state of all steps of one run, finished and planned, with their commands and output. The executor updates it. */
 export class ExecutionRecord {
   readonly secrets = new SecretMasker();
-  /** Captured output, by the name of the capture. */
+  /** The outputs that commands have stored for later commands, by the name under which they were stored. */
   readonly captured = new Map<string, string>();
   #steps: StepRecord[];
 
@@ -68,28 +67,32 @@ export class ExecutionRecord {
   }
 
   /**
-   * Replaces the unfinished steps with those of a new plan. An old step stays in the record if it has finished or has
-   * created something, unless the new plan has a step with the same id. That new step then inherits the list of created
-   * objects.
+   * Replaces the unfinished steps with those of a new plan.
+   * - An old step with the id of a new step is replaced. The new step inherits its list of created containers or
+   *   networks.
+   * - Any other old step stays if it has finished or has created something.
    */
   replan(steps: readonly Step[]): void {
-    const ids = new Set(steps.map((step) => step.id));
+    const newStepIds = new Set(steps.map((step) => step.id));
     const retainedSteps = this.#steps.filter(
       ({ state, step, createdNames }) =>
-        (state === 'done' || state === 'skipped' || createdNames.length > 0) && !ids.has(step.id),
+        (state === 'done' || state === 'skipped' || createdNames.length > 0) && !newStepIds.has(step.id),
     );
-    const madeByStepId = new Map(this.#steps.map((record) => [record.step.id, record.createdNames]));
+    const createdNamesByStepId = new Map(this.#steps.map((record) => [record.step.id, record.createdNames]));
     this.#steps = [
       ...retainedSteps,
-      ...steps.map((step) => ({ ...this.#createStepRecord(step), createdNames: madeByStepId.get(step.id) ?? [] })),
+      ...steps.map((step) => ({
+        ...this.#createStepRecord(step),
+        createdNames: createdNamesByStepId.get(step.id) ?? [],
+      })),
     ];
   }
 
   /** Appends steps. They replace any steps with the same ids from an earlier attempt. */
   append(steps: readonly Step[]): void {
-    const ids = new Set(steps.map((step) => step.id));
+    const newStepIds = new Set(steps.map((step) => step.id));
     this.#steps = [
-      ...this.#steps.filter(({ step }) => !ids.has(step.id)),
+      ...this.#steps.filter(({ step }) => !newStepIds.has(step.id)),
       ...steps.map((step) => this.#createStepRecord(step)),
     ];
   }
@@ -103,9 +106,9 @@ export class ExecutionRecord {
       state: record.state,
       startedAt: record.startedAt,
       endedAt: record.endedAt,
-      commands: record.commands.map((command) => this.#commandView(command)),
+      commands: record.commands.map((command) => this.#buildCommandView(command)),
       note: this.secrets.mask(record.note),
-      ...(hasResult(record) ? { hasResult: true as const } : {}),
+      ...(isNoteTheResult(record) ? { hasResult: true as const } : {}),
       ...(record.error === null ? {} : { error: this.maskError(record.error) }),
     }));
   }
@@ -139,7 +142,7 @@ export class ExecutionRecord {
     };
   }
 
-  #commandView(command: CommandRecord): CommandView {
+  #buildCommandView(command: CommandRecord): CommandView {
     const isOutputHidden = command.printsSecret && command.state === 'running';
     const line = this.secrets.mask(command.line);
     const output = isOutputHidden ? '' : this.secrets.mask(command.output);
@@ -177,7 +180,7 @@ export function appendCommandOutput(command: CommandRecord, text: string): void 
  * Whether the step's note is its result. That is so for a finished procedure, and for a finished wait that has a
  * `describeResult` hook.
  */
-function hasResult({ step, state, note }: StepRecord): boolean {
+function isNoteTheResult({ step, state, note }: StepRecord): boolean {
   const reportsResult = step.kind === 'procedure' || (step.kind === 'wait' && step.describeResult !== undefined);
   return reportsResult && state === 'done' && note !== '';
 }
@@ -185,7 +188,6 @@ function hasResult({ step, state, note }: StepRecord): boolean {
 /** Returns where the commands run if they all have the same target (a node, or `engine`), otherwise `all`. */
 function getCommonTarget(commands: readonly CommandRecord[]): string {
   const targets = new Set(commands.map(({ on }) => on));
-  const [only] = targets;
-  if (only === undefined) return 'all';
-  return targets.size === 1 ? only : 'all';
+  const [firstTarget] = targets;
+  return firstTarget !== undefined && targets.size === 1 ? firstTarget : 'all';
 }

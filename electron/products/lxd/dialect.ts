@@ -11,16 +11,17 @@ export interface LxdDialect {
   readonly service: 'lxd' | 'incus';
   /** Name of the daemon's process, for `pkill -x`. */
   readonly daemon: 'lxd' | 'incusd';
-  /** The daemon's data directory. */
   readonly folder: string;
   /** Unix socket of the REST API, which needs no certificate. */
   readonly socket: string;
   /** The SQLite file with the member's local state, which is readable without quorum, e.g. its list of Raft servers. */
   readonly localDatabase: string;
   /**
-   * The name of a database patch that only the next version records in the table `patches` of `localDatabase`. Its
-   * presence shows that the next version has used the data. It was found by comparing the data before and after
-   * upgrades of Debian's LXD 5.0.2-5 to 5.0.2+git20231211, and of Incus 6.0 to the version in the image `incus-next`.
+   * The name of a database patch that only the next version, to which a lab can upgrade, records in the table `patches`
+   * of the local database. If the patch is there, that version has used the data.
+   *
+   * To find the name, compare the table before and after an upgrade: from Debian's LXD 5.0.2-5 to 5.0.2+git20231211, or
+   * from Incus 6.0 to the version in the image `incus-next`.
    */
   readonly nextPatch: string;
   readonly log: string;

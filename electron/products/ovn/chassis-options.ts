@@ -7,8 +7,8 @@ import type { Operator, StepOf } from '../../core/steps/step.ts';
 import { getAuxiliaryRole } from '../../engines/labels.ts';
 
 /**
- * Keys of ovn-controller(8) that are never copied: those that joining sets, and those that name a node's own addresses,
- * bridges and role.
+ * Options of ovn-controller(8) that are never copied: those that are set when a chassis joins, and those that name a
+ * node's own addresses, bridges and role.
  */
 const nodeSpecificKeys = /^ovn-(remote|nb|encap-ip.*|bridge.*|cms-options|chassis-.*|is-interconn)$/;
 
@@ -20,16 +20,17 @@ const externalIdsSchema = v.object({
 /**
  * A step that copies to a new chassis the ovn-controller options on which all running chassis agree, e.g.
  * `ovn-remote-probe-interval`. These options are not replicated: each node has them in its local Open vSwitch database.
- * @param prefix the prefix of OVN's program names, e.g. `microovn.`
+ * @param programPrefix the prefix of OVN's program names, e.g. `microovn.`
  */
 export function chassisOptionsStep(
-  { found }: Pick<CurrentLabState, 'found'>,
-  node: string,
-  prefix = '',
+  { found: labResources }: Pick<CurrentLabState, 'found'>,
+  newNode: string,
+  programPrefix = '',
 ): StepOf<'procedure'> {
-  const vsctl = (name: string, ...args: readonly string[]) => on(name, `${prefix}ovs-vsctl`, '--timeout=20', ...args);
-  const peers = found.nodes.filter(
-    (one) => one.state === 'running' && one.node !== node && getAuxiliaryRole(one.labels) === null,
+  const vsctl = (targetNode: string, ...args: readonly string[]) =>
+    on(targetNode, `${programPrefix}ovs-vsctl`, '--timeout=20', ...args);
+  const peers = labResources.nodes.filter(
+    (one) => one.state === 'running' && one.node !== newNode && getAuxiliaryRole(one.labels) === null,
   );
   const readOptions = async (operator: Operator, peer: string) => {
     const { stdout } = await operator.attempt(
@@ -37,10 +38,12 @@ export function chassisOptionsStep(
     );
     const parsed = v.safeParse(externalIdsSchema, tryParseJson(stdout));
     if (!parsed.success) return new Map<string, string>();
-    const [[[, keyValuePairs]]] = parsed.output.data;
+    const [row] = parsed.output.data;
+    const [externalIdsColumn] = row;
+    const [, keyValuePairs] = externalIdsColumn;
     return new Map(keyValuePairs);
   };
-  return procedureStep(`options:${node}`, `Give ${node} the options of the other chassis`, async (operator) => {
+  return procedureStep(`options:${newNode}`, `Give ${newNode} the options of the other chassis`, async (operator) => {
     const optionsByPeer = await Promise.all(peers.map((peer) => readOptions(operator, peer.node)));
     // A peer without `ovn-remote` has not responded, or is not a chassis.
     const [firstPeerOptions, ...otherPeerOptions] = optionsByPeer.filter((options) => options.has('ovn-remote'));
@@ -54,7 +57,7 @@ export function chassisOptionsStep(
     if (sharedOptions.length === 0) return 'They have none in common.';
     await operator.run(
       vsctl(
-        node,
+        newNode,
         'set',
         'open_vswitch',
         '.',

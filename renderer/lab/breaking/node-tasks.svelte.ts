@@ -56,8 +56,7 @@ interface NodeMenuCallbacks {
 
 /**
  * Runs actions on nodes (stop, kill, add, remove and so on) with their confirmations, and builds their menu items. The
- * side panel, the menus, the keyboard shortcuts and the command palette all use it. In a confirmation, `lead` is the
- * explanation, `cancelTitle` labels the cancel button and `confirmTitle` the confirm button.
+ * side panel, the menus, the keyboard shortcuts and the command palette all use it.
  */
 export class NodeTasks {
   readonly #busyNodes = new SvelteSet<string>();
@@ -84,8 +83,11 @@ export class NodeTasks {
   /** Whether an action would bring back a former primary as a second primary. Reactive. */
   isRisky(node: string, action: NodeAction): boolean {
     const { liveView } = this.lab;
-    // The empty list stands for the recipe's actions, which do not affect whether there is a risk.
-    return liveView !== null && isReturnAction(action) && findSecondPrimaryRisk(liveView, action, [node], []) !== null;
+    return (
+      liveView !== null &&
+      isReturnAction(action) &&
+      findSecondPrimaryRisk(liveView, action, [node], /* recipe actions, only used for advice */ []) !== null
+    );
   }
 
   /** Finds the repair that safely rejoins a former primary, without running it. Null for any other node. Reactive. */
@@ -94,20 +96,20 @@ export class NodeTasks {
   }
 
   /**
-   * Runs an action on a node. Asks for confirmation first if the cluster would lose the node or get a second primary.
+   * Runs an action on a node. Asks for confirmation first if the action disrupts the node, or would create a second
+   * primary.
    */
   async act(node: string, action: NodeAction): Promise<void> {
     const view = this.lab.liveView;
     if (view === null || this.isBusy(node)) return;
     const remedies = new RemedyRunner(this.shell);
-    // An action that brings a node back can create a second primary. If it would, the check asks the user, and returns
-    // `agreed` or `no`. Otherwise the result is `harmless`.
+    // Bringing a node back can create a second primary. If it would, the user is asked, and the decision is `agreed` or
+    // `no`.
     const riskDecision = isReturnAction(action)
       ? await remedies.check(this.lab.name, { do: action, nodes: [node] })
       : 'harmless';
     if (riskDecision === 'no') return;
     if (isDisruptiveAction(action) && riskDecision !== 'agreed') {
-      // `lines` has the engine's command templates. `measured` is false because this fault is not part of a drill.
       const question = buildFaultConfirmation(view, node, action, { lines: this.lab.nodeLines, measured: false });
       if (!(await this.shell.questions.ask(question))) return;
     }
@@ -119,8 +121,8 @@ export class NodeTasks {
   }
 
   /**
-   * Adds a member after confirmation. The keyboard shortcut uses this, because the key may have been meant for a
-   * terminal.
+   * Adds a member after confirmation. The keyboard shortcut needs this confirmation, because the key may have been
+   * meant for a terminal.
    */
   async askToAddMember(): Promise<void> {
     const { name, liveView } = this.lab;
@@ -143,7 +145,7 @@ export class NodeTasks {
     const view = this.lab.liveView;
     if (view === null) return;
     const hasContainer = view.nodes.some(({ name, state }) => name === node && state !== 'gone');
-    const agreed = await this.shell.questions.ask({
+    const isConfirmed = await this.shell.questions.ask({
       title: words.remove(node),
       lead: describeMemberRemoval(view, node),
       ...(hasContainer ? { facts: [[words.removes, words.container(this.lab.name, node)]] } : {}),
@@ -152,7 +154,7 @@ export class NodeTasks {
       confirmTitle: words.removeGo(node),
       danger: true,
     });
-    if (!agreed) return;
+    if (!isConfirmed) return;
     const startedRun = await this.shell.attempt(
       this.lab.client.call('member.remove', { lab: this.lab.name, node, ...(force ? { force } : {}) }),
     );
@@ -162,7 +164,7 @@ export class NodeTasks {
   async replaceMember(node: string, force = false): Promise<void> {
     const { name: lab, liveView } = this.lab;
     const hasContainer = liveView?.nodes.some(({ name, state }) => name === node && state !== 'gone') === true;
-    const agreed = await this.shell.questions.ask({
+    const isConfirmed = await this.shell.questions.ask({
       title: words.replace(node),
       lead: words.replaceLead(node),
       ...(hasContainer ? { facts: [[words.removes, words.container(lab, node)]] } : {}),
@@ -171,18 +173,18 @@ export class NodeTasks {
       confirmTitle: words.replaceGo(node),
       danger: true,
     });
-    if (!agreed) return;
+    if (!isConfirmed) return;
     const startedRun = await this.shell.attempt(this.shell.callApproved('member.replace', { lab, node, force }));
     if (startedRun !== undefined) this.shell.followRun(lab, startedRun.runId);
   }
 
   /** Returns a short title for a button next to the node's name, e.g. `Reconnect`. */
   shortTitle(node: string, action: NodeAction): string {
-    return this.#withEllipsis(words.titles[action], node, action);
+    return this.#markIfConfirmationNeeded(words.titles[action], node, action);
   }
 
   /** Appends an ellipsis to the title if the action asks for confirmation. */
-  #withEllipsis(title: string, node: string, action: NodeAction): string {
+  #markIfConfirmationNeeded(title: string, node: string, action: NodeAction): string {
     return isDisruptiveAction(action) || this.isRisky(node, action) ? words.asks(title) : title;
   }
 
@@ -265,11 +267,8 @@ export class NodeTasks {
       keys: 'B',
       run: () => this.callbacks.openBreak(node),
     };
-    const changeItems = [
-      ...this.#listRejoinItems(node),
-      ...directItems,
-      ...(actions.some((action) => action !== 'restart' && isDisruptiveAction(action)) ? [breakItem] : []),
-    ];
+    const canBreak = actions.some((action) => action !== 'restart' && isDisruptiveAction(action));
+    const changeItems = [...this.#listRejoinItems(node), ...directItems, ...(canBreak ? [breakItem] : [])];
     return [
       {
         id: 'shell',
@@ -293,7 +292,7 @@ export class NodeTasks {
     if (nodeView === undefined) return [];
     const actions = this.listAllowedActions(nodeView).map((action) => {
       const title = words.of(words.titles[action], node);
-      return { ...this.#buildActionItem(nodeView, action), title: this.#withEllipsis(title, node, action) };
+      return { ...this.#buildActionItem(nodeView, action), title: this.#markIfConfirmationNeeded(title, node, action) };
     });
     return [
       ...this.#listRejoinItems(node),

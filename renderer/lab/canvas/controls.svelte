@@ -28,6 +28,10 @@
   const lab = getLab();
   const canvas = getCanvas();
   const words = labWords.layers;
+
+  const drawsReplicationArrows = $derived(canvas.layout.linkRouting !== undefined);
+  /** Whether the lab's current view is known, and no run is changing the lab. */
+  const isLabIdle = $derived(lab.liveView?.runId === null);
   /** The layers that this lab has, with their titles. */
   const layers = $derived(listCanvasLayers(lab.view, lab.recipe));
   /**
@@ -35,16 +39,17 @@
    * are assumed.
    */
   const legend = $derived.by((): readonly (readonly [GlyphKind, string])[] => {
-    const kinds = new Set(lab.view?.databases.flatMap(({ replicas }) => replicas.map(({ kind }) => kind)));
+    const replicaKinds = new Set(lab.view?.databases.flatMap(({ replicas }) => replicas.map(({ kind }) => kind)));
     const quorumDatabases = lab.view?.databases.filter(hasVotes);
-    const electsLeader = quorumDatabases?.some(({ traits }) => traits.leaderless !== true) !== false;
+    const electsLeader = quorumDatabases?.some(({ traits }) => traits.leaderless !== true) ?? true;
+    const hasVoters = quorumDatabases === undefined || quorumDatabases.length > 0;
     const replicationTerms = lab.view?.databases.find((one) => !hasVotes(one))?.traits.words;
     return [
       ...(electsLeader ? ([['leader', 'leads']] as const) : []),
-      ...(quorumDatabases?.length === 0 ? [] : ([['voter', 'votes']] as const)),
+      ...(hasVoters ? ([['voter', 'votes']] as const) : []),
       ...(replicationTerms ? ([['active', replicationTerms.leader]] as const) : []),
       ['standby', replicationTerms?.follower ?? 'stand-by'],
-      ...(kinds.has('spare') ? ([['spare', 'spare']] as const) : []),
+      ...(replicaKinds.has('spare') ? ([['spare', 'spare']] as const) : []),
       ['unknown', 'unknown'],
     ];
   });
@@ -84,10 +89,10 @@
           </div>
           <div>
             <b>{words.legend}</b>
-            {#each legend as [kind, word] (kind)}<span><Glyph {kind} size={14} />{word}</span>{/each}
-            {#if canvas.layout.linkRouting !== undefined}
-              {#each Object.entries(labWords.replication.legend) as [kind, word] (kind)}<span>
-                  <i class={kind}></i>{word}
+            {#each legend as [kind, meaning] (kind)}<span><Glyph {kind} size={14} />{meaning}</span>{/each}
+            {#if drawsReplicationArrows}
+              {#each Object.entries(labWords.replication.legend) as [kind, meaning] (kind)}<span>
+                  <i class={kind}></i>{meaning}
                 </span>{/each}
             {/if}
           </div>
@@ -97,7 +102,7 @@
   </Popover.Root>
   {#if onAddNode !== undefined && lab.recipe?.canResize === true}
     <Segments name={labWords.lab.addNode}>
-      <button title={labWords.lab.addNodeKey} disabled={lab.liveView?.runId !== null} onclick={onAddNode}>
+      <button title={labWords.lab.addNodeKey} disabled={!isLabIdle} onclick={onAddNode}>
         <Icon icon={Plus} size={14} />{labWords.lab.addNode}
       </button>
     </Segments>

@@ -19,7 +19,7 @@
   import { dockWords as words } from './words.ts';
 
   /**
-   * The dock at the bottom of the lab screen. Its tabs hold the shells, the flight recorder, the logs, the command
+   * The dock at the bottom of the lab screen. Its tabs hold the terminals, the flight recorder, the logs, the command
    * history and, if available, the trace and the packet capture.
    */
   interface Props {
@@ -30,11 +30,11 @@
 
   const lab = getLab();
 
-  let menu = $state.raw<TerminalMenuTarget | null>(null);
+  let menuTarget = $state.raw<TerminalMenuTarget | null>(null);
 
-  const shown = $derived(lab.sizes.dockShown);
+  const isDockOpen = $derived(lab.sizes.dockShown);
   const tabs = $derived(dock.tabs);
-  const newShellItems = $derived(
+  const newTerminalItems = $derived(
     (lab.liveView?.nodes ?? []).map(({ name }): MenuItem => ({
       id: name,
       title: words.shellOn(name),
@@ -47,57 +47,64 @@
     })),
   );
   /**
-   * Returns where a tab is shown (`left`, `right` or `all`), or null if it is hidden. While typing is broadcast, all
-   * terminals are shown and nothing else.
+   * Returns where a tab is shown: in the `left` or `right` pane, or as one of `all` terminals. Returns null if the tab
+   * is hidden. While typing is broadcast, all terminals are shown and nothing else.
    */
-  const getPlacement = (id: string) => {
-    if (!shown) return null;
-    if (dock.isBroadcasting) return dock.sessions.has(id) ? 'all' : null;
-    return findTabSide(tabs, id);
+  const getPlacement = (tabId: string) => {
+    if (!isDockOpen) return null;
+    if (dock.isBroadcasting) return dock.sessions.has(tabId) ? 'all' : null;
+    return findTabSide(tabs, tabId);
   };
   /** The number of columns while all terminals are shown: up to four share one row, and more take two rows. */
-  const columns = $derived(dock.sessions.size <= 4 ? dock.sessions.size : Math.ceil(dock.sessions.size / 2));
+  const broadcastColumnCount = $derived(
+    dock.sessions.size <= 4 ? dock.sessions.size : Math.ceil(dock.sessions.size / 2),
+  );
 
-  function show(id: string, focus = false): void {
+  function openTab(tabId: string, shouldFocus = false): void {
     lab.resize({ dockShown: true });
-    dock.show(id);
-    if (focus) void tick().then(() => dock.sessions.get(id)?.focus());
+    dock.show(tabId);
+    if (shouldFocus) void tick().then(() => dock.sessions.get(tabId)?.focus());
   }
 </script>
 
-<section class="dock" class:hidden={!shown} data-region="dock" aria-label={words.name}>
+<section class="dock" class:hidden={!isDockOpen} data-region="dock" aria-label={words.name}>
   <div class="tabs">
-    <TabBar {dock} isShown={(id) => getPlacement(id) !== null} onShow={show}>
-      <Menu items={newShellItems} name={words.newTerminal} align="start">
+    <TabBar {dock} isShown={(tabId) => getPlacement(tabId) !== null} onShow={openTab}>
+      <Menu items={newTerminalItems} name={words.newTerminal} align="start">
         {#snippet trigger()}<Icon icon={Plus} size={14} />{words.terminal}{/snippet}
       </Menu>
     </TabBar>
     <DockTools {dock} />
   </div>
-  <div class="panes" class:split={tabs.right !== null} class:together={dock.isBroadcasting} style="--columns:{columns}">
-    {#each listTabIds(tabs) as id (id)}
-      {@const session = dock.sessions.get(id)}
-      {@const placement = getPlacement(id)}
+  <div
+    class="panes"
+    class:split={tabs.right !== null}
+    class:together={dock.isBroadcasting}
+    style="--columns:{broadcastColumnCount}"
+  >
+    {#each listTabIds(tabs) as tabId (tabId)}
+      {@const session = dock.sessions.get(tabId)}
+      {@const placement = getPlacement(tabId)}
       <div
-        id="panel-{id}"
+        id="panel-{tabId}"
         class="pane {placement ?? 'away'}"
-        class:fitted={id === 'recorder' && dock.isCompact}
+        class:fitted={tabId === 'recorder' && dock.isCompact}
         class:broadcast={dock.isBroadcasting && session !== undefined}
         role="tabpanel"
-        aria-label={getTabTitle(tabs, id)}
+        aria-label={getTabTitle(tabs, tabId)}
         inert={placement === null}
       >
         {#if session !== undefined}
           <ShellView
             {session}
             shown={placement !== null}
-            title={placement === 'all' ? getTabTitle(tabs, id) : null}
-            onMenu={(at) => (menu = { session, at })}
+            title={placement === 'all' ? getTabTitle(tabs, tabId) : null}
+            onMenu={(at) => (menuTarget = { session, at })}
             onReopen={() => {
-              void dock.close(id).then(() => dock.newShell(session.node));
+              void dock.close(tabId).then(() => dock.newShell(session.node));
             }}
           />
-          {#if dock.searchedShellKey === id && placement !== null}
+          {#if dock.searchedShellKey === tabId && placement !== null}
             <FindBar
               {session}
               onClose={() => {
@@ -106,11 +113,11 @@
               }}
             />
           {/if}
-        {:else if placement !== null && id === 'recorder'}{@render recorder()}
-        {:else if placement !== null && id === 'history'}<CommandHistory />
-        {:else if placement !== null && id === 'trace'}<TraceTab />
-        {:else if placement !== null && id === 'capture'}<CaptureTab />
-        {:else if placement !== null && id === 'logs'}<Logs />
+        {:else if placement !== null && tabId === 'recorder'}{@render recorder()}
+        {:else if placement !== null && tabId === 'history'}<CommandHistory />
+        {:else if placement !== null && tabId === 'trace'}<TraceTab />
+        {:else if placement !== null && tabId === 'capture'}<CaptureTab />
+        {:else if placement !== null && tabId === 'logs'}<Logs />
         {/if}
       </div>
     {/each}
@@ -118,10 +125,10 @@
 </section>
 <TerminalMenu
   {dock}
-  of={menu}
+  of={menuTarget}
   onFind={(session) => (dock.searchedShellKey = session.key)}
   onEnd={(session) => void dock.close(session.key)}
-  onClose={() => (menu = null)}
+  onClose={() => (menuTarget = null)}
 />
 
 <style>
@@ -157,7 +164,7 @@
     min-height: 0;
     overflow: hidden;
   }
-  /* The list of events at the recorder's cursor extends above the pane. */
+  /* The flight recorder's list of events extends above the pane. */
   .panes:has(.fitted) {
     overflow: visible;
   }

@@ -1,4 +1,7 @@
-/** The texts that say when each result of a drill was measured. */
+/**
+ * The texts that say when each result of a drill was measured. Their times are offsets from the fault, except in
+ * `faultAt`.
+ */
 export const measuredWords = {
   measured: {
     /** Follows a duration such as `1.36 s without an acknowledged write`. */

@@ -8,14 +8,15 @@ const walkthroughCommand = v.strictObject({ lab: v.string(), command: v.string()
 
 /** The calls for walkthroughs. */
 export const walkthroughCalls = {
-  /**
-   * Starts a walkthrough, or continues it. With `lab`, it uses that lab if it is suitable. Without `lab`, it uses the
-   * lab in which the walkthrough last ran, or deploys one if that lab is gone. `confirmed` means that the user has seen
-   * the commands of a walkthrough that is not part of Quorate.
-   */
+  /** Starts a walkthrough, or continues it. */
   'walkthrough.start': v.strictObject({
     ...walkthroughName,
+    /**
+     * The lab to use, if it is suitable. Default: the lab in which the walkthrough last ran, or a new one if that lab
+     * is gone.
+     */
     lab: v.optional(v.string()),
+    /** The user has seen the commands of a walkthrough that does not ship with Quorate. */
     confirmed: v.optional(v.boolean()),
     /** The user has also agreed to the privileges that its labs have over the host. */
     hostRights: v.optional(v.boolean()),
@@ -23,20 +24,26 @@ export const walkthroughCalls = {
   /** Shows another step. Changes nothing in the lab. */
   'walkthrough.show': walkthroughStep,
   /**
-   * Puts the lab into the state in which a step begins, and shows that step. Later changes are lost. Returns when it is
-   * done, but continues if its caller disconnects.
+   * Puts the lab into the state in which a step begins, and shows that step. Later changes are lost. The call returns
+   * when the jump is done. The jump continues even if the caller disconnects.
    */
   'walkthrough.jump': walkthroughStep,
   /**
-   * Runs the commands of the current step that are still to do, in terminals of their nodes if a page opens them.
-   * Returns when it is done.
+   * Runs the remaining commands of the current step, and returns when they are done. If a page of the app opens
+   * terminals for them, they run there. They continue even if the caller disconnects.
    */
   'walkthrough.solve': labNameInput,
-  /** Stops `walkthrough.solve`, which also continues if its caller disconnects. */
+  /** Stops `walkthrough.solve`. */
   'walkthrough.stop': labNameInput,
-  /** The text of a command with its saved values, to be typed into a terminal of `node`. It can contain secrets. */
+  /**
+   * Returns the text of a command, with its saved values filled in, and the node in whose terminal to type it. The text
+   * can contain secrets.
+   */
   'walkthrough.fill': walkthroughCommand,
-  /** Runs a command that has an `action`, e.g. `quorate kill`. The user has confirmed it. Returns when it is done. */
+  /**
+   * Runs a Quorate command of the walkthrough, e.g. `quorate kill`, which the user has confirmed. Returns when it is
+   * done.
+   */
   'walkthrough.run': walkthroughCommand,
   'walkthrough.answer': v.strictObject({
     lab: v.string(),
@@ -51,8 +58,8 @@ export const walkthroughCalls = {
   /** Ends the walkthrough of a lab. The lab and the progress are kept. */
   'walkthrough.leave': labNameInput,
   /**
-   * Stores a copy of a walkthrough whose path is not known, because a browser does not reveal it. The copy replaces an
-   * earlier one of a file with the same name. Returns the name for other calls.
+   * Stores a copy of a walkthrough file that was chosen in a browser, which does not reveal the file's path. It
+   * replaces an earlier copy with the same file name. Returns the name by which other calls refer to the walkthrough.
    */
   'walkthrough.keepFile': v.strictObject({
     fileName: v.pipe(v.string(), v.minLength(1), v.maxLength(200)),
@@ -66,15 +73,15 @@ export const walkthroughCalls = {
 
 /** The results of {@link walkthroughCalls}. */
 export interface WalkthroughOutputs {
-  /** `runId` is the deploy; null if an existing lab is used. */
+  /** `runId` identifies the run that deploys the lab. It is null if an existing lab is used. */
   'walkthrough.start': { readonly lab: string; readonly runId: string | null };
   'walkthrough.show': void;
   'walkthrough.jump': void;
   'walkthrough.solve': void;
   'walkthrough.stop': void;
   /**
-   * `busy`: the keys of terminals in which another program would get the text, e.g. an editor. Missing if there are
-   * none.
+   * `busy` lists the keys of the terminals in which a program other than the shell, e.g. an editor, would get the text.
+   * It is missing if there are none.
    */
   'walkthrough.fill': { readonly node: string; readonly text: string; readonly busy?: readonly string[] };
   'walkthrough.run': void;

@@ -22,18 +22,19 @@ export const shouldFormCluster = ({ settings }: LabRequest): boolean => settings
  * Describes the containers of a lab from a recipe folder. All scripts and terminals get the lab's settings from the
  * container's environment.
  */
-export function buildFolderNodeKind(file: RecipeFile, { request, image }: LabContext): NodeKind {
-  const settings = file.settings.map(
+export function buildFolderNodeKind(recipe: RecipeFile, { request, image }: LabContext): NodeKind {
+  const settingEntries = recipe.settings.map(
     ({ key, default: defaultValue }) => [key, String(request.settings[key] ?? defaultValue)] as const,
   );
   return {
     image,
     networks: [folderLabNetwork],
-    needs: file.needs.map(({ need }) => need),
-    // The process limit must be generous: threads count too, and up to ten clients of a drill wait at the same time.
+    needs: recipe.needs.map(({ need }) => need),
+    // The limit on processes must be generous: threads count too, and up to ten clients of a drill can be running at
+    // once.
     pids: 1024,
     environment: ({ node, address }) => ({
-      ...Object.fromEntries(settings),
+      ...Object.fromEntries(settingEntries),
       lab: request.name,
       node,
       address: address[folderLabNetwork.role] ?? '',
@@ -47,13 +48,22 @@ export function buildFolderNodeKind(file: RecipeFile, { request, image }: LabCon
  */
 export function installScriptsStep({ services, databases }: RecipeFile, nodes: readonly string[]): StepOf<'commands'> {
   const chains = nodes.map((node) => {
-    const add = (program: string, name: string, user: string | null, script: BashScript): NodeCommand => ({
+    const buildInstallCommand = (
+      program: string,
+      name: string,
+      user: string | null,
+      script: BashScript,
+    ): NodeCommand => ({
       ...on(node, program, name, ...(user === null ? [] : [user])),
       stdin: [script],
     });
     return [
-      ...services.map(({ name, user, run }) => add('add-service', name, user, run)),
-      ...databases.map(({ id, user, status }) => add('add-status', id, user, status)),
+      ...services.map(({ name, user, run: serviceScript }) =>
+        buildInstallCommand('add-service', name, user, serviceScript),
+      ),
+      ...databases.map(({ id, user, status: statusScript }) =>
+        buildInstallCommand('add-status', id, user, statusScript),
+      ),
     ];
   });
   return commandsStep('install', 'Install the services and status scripts', chains, { asNodesStart: true });

@@ -8,13 +8,12 @@ import { findReplica } from '../manual-promotion.ts';
 import type { GuardedChangeOfKind } from './changes.ts';
 import type { ReplicaComparer, DataLoss } from './replica-comparer.ts';
 
-type Start = GuardedChangeOfKind<'start'>;
+type StartChange = GuardedChangeOfKind<'start'>;
 
 /**
  * Returns the data that would be lost if a server started with fewer writes than the others, and they then replicated
  * from it. There are three risks:
- * 1. A takeover: the failover manager (Patroni, Sentinel, Pacemaker) promotes the returning node over the present
- *    primary.
+ * 1. A takeover: the failover manager promotes the returning node in place of the present primary.
  * 2. An empty start: the server has not stored its writes on disk, and comes back as the primary without them.
  * 3. A pending failover: the manager already wants to replace the primary, and promotes the first replica that returns.
  *
@@ -22,7 +21,7 @@ type Start = GuardedChangeOfKind<'start'>;
  */
 export async function findStartLosses(
   operator: Operator,
-  change: Start,
+  change: StartChange,
   comparer: ReplicaComparer,
 ): Promise<readonly DataLoss[]> {
   const { database, node, keepsMemory } = change;
@@ -31,32 +30,32 @@ export async function findStartLosses(
   const takeoverLosses = await findTakeoverLosses(operator, change, comparer);
   const replica = findReplica(database, node);
   let emptyStartLoss: DataLoss | null = null;
-  // A server that is only resumed or reconnected (`keepsMemory`) cannot start empty.
+  // A server that is only resumed or reconnected still has its memory, so it cannot start empty.
   if (keepsMemory !== true && replica !== undefined) {
     const isRunningPrimary = leaders.includes(node);
     emptyStartLoss = isRunningPrimary
       ? await findRestartLoss(operator, change, comparer)
-      : await findLossOnFollowers(operator, change, replica, comparer);
+      : await findLossOnOtherReplicas(operator, change, replica, comparer);
   }
   const pendingFailoverLoss = await findPendingFailoverLoss(operator, change, comparer);
   return [...takeoverLosses, emptyStartLoss, pendingFailoverLoss].filter((loss) => loss !== null);
 }
 
 /**
- * Reports a loss if the failover manager (Patroni, Sentinel, Pacemaker) is about to replace the primary: it then
- * promotes the first replica that comes back, however stale.
+ * Reports a loss if the failover manager is about to replace the primary: it then promotes the first replica that comes
+ * back, however stale.
  */
 async function findPendingFailoverLoss(
   operator: Operator,
-  { database, node }: Start,
+  { database, node }: StartChange,
   comparer: ReplicaComparer,
 ): Promise<DataLoss | null> {
   const primary = database.replicas.find(({ answers, leads, cut }) => answers && leads && cut !== true)?.node;
   if (primary === undefined || primary === node) return null;
-  const why = (await comparer.explainPendingFailover?.(operator, database, primary)) ?? null;
-  if (why === null) return null;
+  const failoverReason = (await comparer.explainPendingFailover?.(operator, database, primary)) ?? null;
+  if (failoverReason === null) return null;
   return {
-    description: `${primary} is ${getRolePhrases(database).theActive}, but ${why}. ${node} could be promoted without the writes that it has missed`,
+    description: `${primary} is ${getRolePhrases(database).theActive}, but ${failoverReason}. ${node} could be promoted without the writes that it has missed`,
     advice: `Repair ${primary} first.`,
   };
 }
@@ -64,26 +63,26 @@ async function findPendingFailoverLoss(
 /**
  * Returns the data that would be lost if the failover manager promoted a node as soon as that node is reachable again.
  * The returning node is compared with the primary that it would displace:
- * - If `after` is set, the node only returns when a timed fault ends. `after` lists the candidates that can become the
- *   primary during that fault, and all of them are compared.
- * - Otherwise, the present primary is compared.
- * - If there is no primary, the node that the manager promoted last is compared.
+ * - If the node only returns when a timed fault ends: each node that can become the primary during that fault.
+ * - Otherwise: the present primary.
+ * - If there is no primary: the node that the manager promoted last.
  */
 export async function findTakeoverLosses(
   operator: Operator,
-  { database, node: returningNode, after }: Omit<GuardedChangeOfKind<'reunite'>, 'does'>,
+  { database, node: returningNode, after: primaryCandidates }: Omit<GuardedChangeOfKind<'reunite'>, 'does'>,
   comparer: ReplicaComparer,
 ): Promise<readonly DataLoss[]> {
   if (hasVotes(database)) return [];
-  const findLossAgainst = async (source: string) =>
-    (await comparer.findTakeoverLoss?.(operator, { database, source, survivor: returningNode })) ?? null;
-  if (after !== undefined) {
-    const lossesBySource: (DataLoss | null)[] = [];
-    for (const source of after) lossesBySource.push(await findLossAgainst(source));
-    const [firstLoss] = lossesBySource;
-    // The manager promotes one of the candidates meanwhile. There is only a certain loss if the returning node would
-    // displace every one of them.
-    if (firstLoss == null || lossesBySource.includes(null)) return [];
+  const findLossAgainst = async (displacedPrimary: string) =>
+    (await comparer.findTakeoverLoss?.(operator, { database, source: displacedPrimary, survivor: returningNode })) ??
+    null;
+  if (primaryCandidates !== undefined) {
+    const lossesByCandidate: (DataLoss | null)[] = [];
+    for (const displacedPrimary of primaryCandidates) lossesByCandidate.push(await findLossAgainst(displacedPrimary));
+    const [firstLoss] = lossesByCandidate;
+    // It is not known which candidate the manager will promote. So a loss is only certain if there is one against every
+    // candidate.
+    if (firstLoss == null || lossesByCandidate.includes(null)) return [];
     return [
       {
         ...firstLoss,
@@ -112,7 +111,7 @@ export async function findTakeoverLosses(
 /** Returns what a running primary would lose by restarting, because it has not stored its writes on disk. */
 async function findRestartLoss(
   operator: Operator,
-  { database, node }: Start,
+  { database, node }: StartChange,
   comparer: ReplicaComparer,
 ): Promise<DataLoss | null> {
   const emptyStartReason = (await comparer.explainEmptyStart?.(operator, database, node)) ?? null;
@@ -127,12 +126,12 @@ async function findRestartLoss(
  * Returns what the other replicas would lose if a server that is down came back empty as their primary. They still have
  * the writes that this server has lost, and would discard those writes to follow it. Two groups of replicas are at
  * risk:
- * - Followers that still name this server as the node to replicate from (`sync.node`).
+ * - Followers that are still set to replicate from this server.
  * - Unresponsive replicas that may hold writes, if this server may become the primary.
  */
-async function findLossOnFollowers(
+async function findLossOnOtherReplicas(
   operator: Operator,
-  change: Start,
+  change: StartChange,
   replica: Replica,
   comparer: ReplicaComparer,
 ): Promise<DataLoss | null> {
@@ -141,36 +140,38 @@ async function findLossOnFollowers(
   const followers = otherReplicas.filter(
     ({ answers, leads, sync }) => answers && leads === false && sync?.node === node,
   );
-  // The node may come back as the primary if it is not known to return as a follower, and every other responding server
-  // neither leads nor has a source to follow.
-  const mayBecomePrimary =
-    willReturnAsPrimary(replica) !== false &&
-    !otherReplicas.some(({ answers, leads, sync }) => answers && (leads === true || sync?.node != null));
+  const isKnownToReturnAsFollower = willReturnAsPrimary(replica) === false;
+  const doesAnotherLeadOrFollow = otherReplicas.some(
+    ({ answers, leads, sync }) => answers && (leads === true || sync?.node != null),
+  );
+  const mayBecomePrimary = !isKnownToReturnAsFollower && !doesAnotherLeadOrFollow;
   if (followers.length === 0 && !mayBecomePrimary) return null;
   const formatNodes = (replicas: readonly Replica[]) => formatList(replicas.map((one) => one.node));
-  // The recipe may not say whether the server stores its writes on disk (`isDiskUnknown`). Then refuse a start that is
-  // only a side effect of the user's request (`isImplied`), if it would put followers at risk. The exception is a
-  // failover manager that only promotes a replica that is in sync (`promotesInSync`).
-  if (change.isImplied && comparer.isDiskUnknown && database.promotesInSync !== true && followers.length > 0)
+  // The recipe may not say whether the server stores its writes on disk. Then a start that the user has not explicitly
+  // requested must not put followers at risk. They are safe if the failover manager only promotes replicas that are in
+  // sync.
+  const areFollowersAtRisk = followers.length > 0 && database.promotesInSync !== true;
+  if (change.isImplied && comparer.isDiskUnknown && areFollowersAtRisk)
     return {
       description: `The recipe does not say whether ${node} starts with its writes (\`onDisk\`). If it does not, ${formatNodes(followers)} would lose all rows`,
       advice: `If you know that it does, start ${node} first.`,
     };
   const emptyStartReason = (await comparer.explainEmptyStart?.(operator, database, node)) ?? null;
   if (emptyStartReason === null) return null;
-  const { backup, theActive } = getRolePhrases(database);
+  const { backup: followerTerm, theActive: primaryPhrase } = getRolePhrases(database);
+  const { promotedBy: failoverManager } = database;
   if (followers.length > 0)
     return {
       description: `${emptyStartReason}, so ${formatNodes(followers)} would lose all rows`,
       advice:
-        database.promotedBy === undefined
-          ? `Promote a ${backup} instead.`
-          : `Wait until ${database.promotedBy} has promoted a ${backup}. Repair it first if it cannot.`,
+        failoverManager === undefined
+          ? `Promote a ${followerTerm} instead.`
+          : `Wait until ${failoverManager} has promoted a ${followerTerm}. Repair it first if it cannot.`,
     };
   const replicasWithData = await listReplicasWithData(operator, change, otherReplicas, comparer);
   if (replicasWithData.length === 0) return null;
   return {
-    description: `${emptyStartReason}, so ${formatNodes(replicasWithData)} would lose all rows if it is ${theActive}`,
+    description: `${emptyStartReason}, so ${formatNodes(replicasWithData)} would lose all rows if it is ${primaryPhrase}`,
     advice: `Bring ${formatNodes(replicasWithData)} back first.`,
   };
 }
@@ -181,7 +182,7 @@ async function findLossOnFollowers(
  */
 async function listReplicasWithData(
   operator: Operator,
-  { database }: Start,
+  { database }: StartChange,
   replicas: readonly Replica[],
   comparer: ReplicaComparer,
 ): Promise<readonly Replica[]> {

@@ -9,21 +9,21 @@ export const nodeLosses = [
 ] as const;
 
 /**
- * Builds the troubles that apply to every recipe: the leader's node is killed, paused or disconnected. In a trouble,
- * `stage` lists the steps that cause it, and `says` describes the expected warning. `leavesNoTrace` means that the next
- * test case can reuse the lab.
+ * Builds the troubles that apply to every recipe: the leader's node is killed, paused or disconnected.
  * @param roleNames null if no node leads; a follower is used then
  */
 export function nodeTroubles(roleNames: Pick<ProductRoleNames, 'leader'> | null): readonly Trouble[] {
-  const on = roleNames === null ? 'follower' : 'leader';
-  return nodeLosses.map(([act, state]) => ({
+  const targetRole = roleNames === null ? 'follower' : 'leader';
+  return nodeLosses.map(([nodeAction, state]) => ({
     name: `node-${state}`,
     title: `${roleNames === null ? 'A node' : `The ${roleNames.leader}'s node`} is ${state}`,
-    stage: [{ on, act }],
-    says: { about: on },
-    // A replica that was paused or disconnected can have writes that no other replica has, so the repair may lose them
-    // (`loses`).
-    ...(act === 'kill' ? {} : { loses: true }),
+    stage: [{ on: targetRole, act: nodeAction }],
+    // The expected warning must name the lost node.
+    says: { about: targetRole },
+    // A replica that was paused or disconnected can have writes that no other replica has, so the repair may lose
+    // writes.
+    ...(nodeAction === 'kill' ? {} : { loses: true }),
+    // The next test case can reuse the lab.
     leavesNoTrace: true,
   }));
 }
@@ -60,13 +60,13 @@ export const serviceTroubles = ({ name, stop, freeze }: TroubleService): readonl
 
 /**
  * A script that fills `/dev/shm`, which has 64 MiB in every node. It appends 70 MiB, and fails if that write succeeds,
- * since the file system is then too large. It repeats until no space is left, because a server whose write has failed
- * can free space by removing its temporary file.
+ * since the file system is then too large. It repeats the append until no space is left, because a server whose own
+ * write has failed may remove a temporary file and so free space.
  */
 export const fillSmallDisk =
   '{ until df --output=avail /dev/shm | grep -qx " *0"; do ! head -c 70M /dev/zero >>/dev/shm/fill || exit 1; done; }';
 
-/** Undoes {@link fillSmallDisk}. */
+/** Undoes {@link fillSmallDiskScript}. */
 export const freeSmallDisk = 'rm /dev/shm/fill';
 
 /** Returns a script that drops what a node sends from a TCP port. Nodes have no iptables, so it uses a routing rule. */

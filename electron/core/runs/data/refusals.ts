@@ -36,21 +36,25 @@ export function requireDataSupport({ info, data }: Pick<Recipe, 'info' | 'data'>
 
 /**
  * Checks that the recipe supports this kind of load.
- * @throws LabError 'input/invalid' if it cannot load several files, load a folder, or add to its existing data, and the
- *   request needs that
+ * @throws LabError 'input/invalid' if the request needs something that the recipe cannot do: adding to existing data,
+ *   loading several files, or loading a folder
  */
-export function refuseUnsupportedLoad(recipe: Pick<Recipe, 'info' | 'data'>, { lab, inputs, add }: DataRequest): void {
-  const { accepts } = requireDataSupport(recipe, lab);
+export function refuseUnsupportedLoad(
+  recipe: Pick<Recipe, 'info' | 'data'>,
+  { lab, inputs, add: addsToExistingData }: DataRequest,
+): void {
+  const { accepts: supportedLoads } = requireDataSupport(recipe, lab);
   const refusal = (why: string, fix: string) =>
     new LabError('input/invalid', `The recipe ${recipe.info.kind} ${why}. Nothing was changed.`, {
       field: 'file',
       fix,
     });
-  if (add && !accepts.includes('add')) throw refusal('can only replace all of its data', 'Leave out `--add`.');
-  if (inputs.length > 1 && !accepts.includes('several-files'))
+  if (addsToExistingData && !supportedLoads.includes('add'))
+    throw refusal('can only replace all of its data', 'Leave out `--add`.');
+  if (inputs.length > 1 && !supportedLoads.includes('several-files'))
     throw refusal('loads one file, which has all of its data', 'Choose one file.');
   const folder = inputs.find(({ isFolder }) => isFolder);
-  if (folder !== undefined && !accepts.includes('archives'))
+  if (folder !== undefined && !supportedLoads.includes('archives'))
     throw refusal(`loads a file, but ${folder.name} is a folder`, 'Choose the file in it.');
 }
 
@@ -63,7 +67,7 @@ export function refuseDataLoss(name: string, { errors, fix }: Pick<DataPreview, 
   if (losses.length === 0) return;
   throw new LabError(
     'input/invalid',
-    `Reading ${name} gave ${formatDataErrorCount(losses.length, true)}. Nothing was changed.`,
+    `Reading ${name} gave ${formatDataErrorCount(losses.length, /* losesData */ true)}. Nothing was changed.`,
     {
       field: 'file',
       detail: losses.map(formatDataError).join('\n'),
@@ -73,32 +77,33 @@ export function refuseDataLoss(name: string, { errors, fix }: Pick<DataPreview, 
 }
 
 /**
- * Finds the node that has all writes of the database with this id: the node that accepts writes, or else the only
- * leader. Returns null if there is no such node, e.g. in a split brain.
+ * Finds the node that has all writes of a database: the node that accepts writes, or else the only leader. Returns null
+ * if there is no such node, e.g. in a split brain.
  */
-export function findWriter(view: LabView, id: string): string | null {
-  const database = view.databases.find((one) => one.id === id);
+export function findWriter(view: LabView, databaseId: string): string | null {
+  const database = view.databases.find((one) => one.id === databaseId);
   if (database === undefined) return null;
   // A leader that cannot commit still has the newest data, which is worth saving.
-  const [leader = null, secondLeader] = getTally(database).leaders;
-  return findWritingNode(view, database) ?? (secondLeader === undefined ? leader : null);
+  const { leaders } = getTally(database);
+  const onlyLeader = leaders.length === 1 ? (leaders[0] ?? null) : null;
+  return findWritingNode(view, database) ?? onlyLeader;
 }
 
 /**
- * Like `findWriter`, but throws instead of returning null.
+ * Like {@link findNodeWithAllWrites}, but throws instead of returning null.
  * @throws LabError 'input/invalid' if no server accepts writes, or several do
  */
-export function requireWriter(view: LabView, id: string): string {
-  const writer = findWriter(view, id);
-  if (writer !== null) return writer;
+export function requireWriter(view: LabView, databaseId: string): string {
+  const node = findWriter(view, databaseId);
+  if (node !== null) return node;
   const lab = view.name;
-  const database = view.databases.find((one) => one.id === id);
+  const database = view.databases.find((one) => one.id === databaseId);
   const leaders = database === undefined ? [] : getTally(database).leaders;
   const servers = leaders.length > 1 ? 'Several servers' : 'No server';
   throw new LabError(
     'input/invalid',
     `${servers} of ${database?.short ?? lab} ${leaders.length > 1 ? 'take' : 'takes'} writes, so it is not known which data is current.`,
-    { field: 'lab', fix: repairFirst(lab) },
+    { field: 'lab', fix: buildRepairFirstAdvice(lab) },
   );
 }
 
@@ -107,11 +112,11 @@ export function requireWriter(view: LabView, id: string): string {
  * @throws LabError 'input/invalid' if a write would fail, or would have no effect
  */
 export function refuseUnwritable(view: LabView): void {
-  const writability = canWrite(view, []);
+  const writability = canWrite(view, /* lostNodes */ []);
   if (writability.can) return;
   throw new LabError('input/invalid', `${view.name} cannot load data now. ${writability.why}. Nothing was changed.`, {
     field: 'lab',
-    fix: repairFirst(view.name),
+    fix: buildRepairFirstAdvice(view.name),
   });
 }
 
@@ -149,4 +154,4 @@ export function refuseOversizedLoad(
   );
 }
 
-const repairFirst = (lab: string) => `Repair ${lab} first. Its warnings say what is wrong.`;
+const buildRepairFirstAdvice = (lab: string) => `Repair ${lab} first. Its warnings say what is wrong.`;

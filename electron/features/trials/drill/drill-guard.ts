@@ -137,7 +137,7 @@ function listPlannedChanges(
   { view, target, fault }: DrillRequest,
   candidate: string | null,
 ): readonly GuardedChange[] {
-  const hasSuccessor = candidate !== null || canWrite(view, /* withoutNodes */ [target]).can;
+  const hasSuccessor = candidate !== null || canWrite(view, /* lost */ [target]).can;
   return view.databases
     .filter((database) => !hasVotes(database) && getTally(database).leader === target)
     .flatMap((database): readonly GuardedChange[] => {

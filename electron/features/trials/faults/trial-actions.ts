@@ -52,7 +52,7 @@ export class TrialActions {
       await this.#runChecked(input, hasOwnGuard, replacedReplicas);
     } catch (error) {
       // Unblocking fails if the action has left the server stopped. That failure is shown in its step, but not thrown,
-      // so that it does not hide the action's error.
+      // so that it does not hide the action's error. With `whole`, a cancellation waits for the steps.
       await catchFailureMessage(this.stage.run(unblockSteps, { whole: true }));
       throw error;
     }
@@ -72,6 +72,7 @@ export class TrialActions {
     const isSplit = leaders.length > 1;
     const isUsableLeader = leaders.some((leader) => leader === node && usableNodes.includes(leader));
     if (commands === undefined || !isSplit || !isUsableLeader) return [];
+    // With `whole`, a cancellation waits until the steps have finished.
     await stage.run([commandsStep('hold', `Refuse writes on ${node}`, [commands.hold])], { whole: true });
     return [commandsStep('release', `Accept writes on ${node} again`, [commands.release])];
   }

@@ -16,18 +16,18 @@ export class ReplicaReader {
     client: TestClient,
     readonly node: string,
   ) {
-    // A client's `local` route goes through its own node. For a script client, that route may lead on to the primary,
-    // so it is only kept if it ends at this node's own replica.
+    // A client's local endpoint is reached from its own node, but for the client of a recipe folder it may lead on to
+    // the primary. So that endpoint is only used if it belongs to this node's replica.
     const { local, ...clientWithoutLocal } = client;
     this.#server = new LocalServerConnection(local?.node === node ? client : clientWithoutLocal, node);
   }
 
   /**
    * Updates each write's `replicaNodes`, the set of nodes that have it.
-   * @param probeSeries a series to read if there is nothing to check, to test that reads work
+   * @param probeSeries the series to read if there are no writes at all, to test that reads work
    */
   async poll(writes: readonly TrackedWrite[], probeSeries: string): Promise<void> {
-    this.lastError = await catchFailureMessage(this.#poll(writes, probeSeries));
+    this.lastError = await catchFailureMessage(this.#updateReplicaNodes(writes, probeSeries));
   }
 
   close(): void {
@@ -35,24 +35,25 @@ export class ReplicaReader {
   }
 
   /** Groups the writes that need checking into streams, and counts how many of each stream the replica has. */
-  async #poll(writes: readonly TrackedWrite[], probeSeries: string): Promise<void> {
+  async #updateReplicaNodes(writes: readonly TrackedWrite[], probeSeries: string): Promise<void> {
     const { node } = this;
     // A stream is the writes of one client to one server, which replicate in order.
     const streams = new Map<string, TrackedWrite[]>();
-    // Also recheck writes that were missing from the last listing, because a replica that had one may have been
-    // overwritten since.
+    // Check the writes that the replica is not known to have. Keep writing also lists all rows from time to time
+    // (`isListed`). Check a write that was missing from that listing too, since its replica may have been overwritten.
     for (const write of writes.filter(({ replicaNodes, isListed }) => !replicaNodes.has(node) || isListed === false)) {
+      // Writes with different results in the listing are searched separately.
       const key = `${write.stream} ${write.isListed}`;
       const streamWrites = streams.get(key) ?? [];
       streamWrites.push(write);
       streams.set(key, streamWrites);
     }
     // With nothing to check, read once anyway, so that a replica that cannot be read is noticed.
-    if (streams.size === 0) await this.#has(writes.at(-1) ?? { series: probeSeries, n: 0 });
+    if (streams.size === 0) await this.#replicaHasWrite(writes.at(-1) ?? { series: probeSeries, n: 0 });
     for (const stream of streams.values()) {
-      const count = await this.#countReplicated(stream);
+      const replicatedCount = await this.#countReplicated(stream);
       for (const [index, write] of stream.entries()) {
-        if (index < count) write.replicaNodes.add(node);
+        if (index < replicatedCount) write.replicaNodes.add(node);
         else write.replicaNodes.delete(node);
       }
     }
@@ -63,22 +64,23 @@ export class ReplicaReader {
 
   /**
    * Returns how many writes of a stream the replica has. The replica always has a prefix of the stream, so a binary
-   * search finds its length. That is usually all or none, so the last and the first write are tried first.
+   * search finds its length. The replica usually has all writes or none, so the search begins with the last write, then
+   * tries the first.
    */
   async #countReplicated(stream: readonly TrackedWrite[]): Promise<number> {
     let [low, high] = [0, stream.length];
-    for (let tries = 0; low < high; tries++) {
+    for (let readCount = 0; low < high; readCount++) {
       let index = Math.floor((low + high) / 2);
-      if (tries === 0) index = high - 1;
-      else if (tries === 1) index = low;
+      if (readCount === 0) index = high - 1;
+      else if (readCount === 1) index = low;
       const write = stream[index];
-      if (write !== undefined && (await this.#has(write))) low = index + 1;
+      if (write !== undefined && (await this.#replicaHasWrite(write))) low = index + 1;
       else high = index;
     }
     return low;
   }
 
-  #has({ series, n }: Pick<TrackedWrite, 'series' | 'n'>): Promise<boolean> {
+  #replicaHasWrite({ series, n }: Pick<TrackedWrite, 'series' | 'n'>): Promise<boolean> {
     return this.#server.query((connection) => connection.read(series, n));
   }
 }

@@ -5,7 +5,7 @@ import { parseHtmlAsParagraph } from './markdown.ts';
 import type { ProblemCollector } from './problems.ts';
 import { maxNestingDepth, createTooDeepProblem } from './tidy-markdown.ts';
 
-/** A *fold*: a `<details>` element with its summary and all content up to its end tag. */
+/** A `<details>` element with its summary, and all content up to its end tag. Walkthroughs call it a fold. */
 export interface DetailsElement {
   readonly type: 'fold';
   readonly summary: PhrasingContent[];
@@ -25,8 +25,8 @@ interface FoldTag {
 }
 
 /**
- * Nests the content of each `<details>` element inside it. The Markdown parser returns HTML tags as siblings of their
- * content.
+ * Nests the content of each `<details>` element inside that element. This is needed because the Markdown parser returns
+ * HTML tags as siblings of their content.
  */
 export function nestDetailsElements(
   nodes: readonly RootContent[],
@@ -35,16 +35,16 @@ export function nestDetailsElements(
   const topLevel: MarkdownContent[] = [];
   const openFolds: DetailsElement[] = [];
   let isInSummary = false;
-  for (const part of nodes.flatMap((node) => toParts(node, problems))) {
-    const fold = openFolds.at(-1);
+  for (const part of nodes.flatMap((node) => toContentAndFoldTags(node, problems))) {
+    const innermostFold = openFolds.at(-1);
     switch (part.type) {
       case 'details': {
         if (openFolds.length === maxNestingDepth) {
-          problems.add(part.at, createTooDeepProblem(0).message);
+          problems.add(part.at, createTooDeepProblem(/* line, unused */ 0).message);
           return topLevel;
         }
         const newFold: DetailsElement = { type: 'fold', summary: [], children: [], at: part.at };
-        (fold?.children ?? topLevel).push(newFold);
+        (innermostFold?.children ?? topLevel).push(newFold);
         openFolds.push(newFold);
         break;
       }
@@ -57,9 +57,9 @@ export function nestDetailsElements(
         isInSummary = part.type === 'summary';
         break;
       default:
-        if (isInSummary && fold !== undefined && (part.type === 'paragraph' || part.type === 'heading'))
-          fold.summary.push(...part.children);
-        else (fold?.children ?? topLevel).push(part);
+        if (isInSummary && innermostFold !== undefined && (part.type === 'paragraph' || part.type === 'heading'))
+          innermostFold.summary.push(...part.children);
+        else (innermostFold?.children ?? topLevel).push(part);
     }
   }
   for (const { at } of openFolds)
@@ -68,11 +68,12 @@ export function nestDetailsElements(
 }
 
 /** Converts one Markdown node to content and fold tags. HTML blocks become paragraphs or `pre` blocks. */
-function toParts(node: RootContent, problems: ProblemCollector): readonly (MarkdownContent | FoldTag)[] {
+function toContentAndFoldTags(node: RootContent, problems: ProblemCollector): readonly (MarkdownContent | FoldTag)[] {
   if (node.type === 'paragraph') return splitAtFoldTags(node);
   if (node.type !== 'html') return [node];
   const html = stripHiddenHtml(node.value).trim();
-  // Markdown reads these elements up to their end tag. Closed comments, scripts and styles were removed above.
+  // Markdown reads each of these elements up to its end tag. Closed comments, scripts and styles were removed above, so
+  // only `pre` and `textarea` can still be closed.
   const unclosedTag = /^<(?:!--|script|style|pre|textarea)/i.exec(html)?.[0];
   if (unclosedTag !== undefined && !/<\/(?:pre|textarea)>/i.test(html)) {
     problems.add(node.position?.start, `This \`${unclosedTag}\` is not closed, so it hides the rest of the file.`);
@@ -89,10 +90,10 @@ function splitAtFoldTags(paragraph: Paragraph): readonly (Paragraph | FoldTag)[]
   const parts: (Paragraph | FoldTag)[] = [];
   for (const child of paragraph.children) {
     const tag = child.type === 'html' ? /^<(\/?(?:details|summary))[\s>]/i.exec(child.value)?.[1] : undefined;
-    const last = parts.at(-1);
+    const previousPart = parts.at(-1);
     const at = (child.position ?? paragraph.position)?.start;
     if (tag !== undefined) parts.push({ type: tag.toLowerCase() as FoldTag['type'], at });
-    else if (last?.type === 'paragraph') last.children.push(child);
+    else if (previousPart?.type === 'paragraph') previousPart.children.push(child);
     else parts.push({ ...paragraph, children: [child] });
   }
   return parts;

@@ -9,32 +9,33 @@ export interface HtmlTag {
 }
 
 /** The elements that count as HTML even if the file has no end tag for them. */
-const selfContainedElements = ['br', 'hr', 'img', 'wbr', 'p', 'li', 'details', 'summary'];
+const elementsWithOptionalEndTag = ['br', 'hr', 'img', 'wbr', 'p', 'li', 'details', 'summary'];
 
 /**
- * Parses an HTML tag. Returns null for a placeholder in angle brackets such as `<name>`, recognised by having no
- * attributes and no end tag in the file.
- * `closedTags` has the names of all end tags in the file.
+ * Parses an HTML tag. Returns null for a placeholder in angle brackets, such as `<name>`. A placeholder has no
+ * attributes, and the file has no end tag for it.
  */
 export function parseHtmlTag(html: string, { closedTags }: Pick<ParsedMarkdown, 'closedTags'>): HtmlTag | null {
   const [, slash, tagName, attributes = ''] = /^<(\/?)([a-z][\w-]*)([^]*)>$/i.exec(html.trim()) ?? [];
   const name = tagName?.toLowerCase();
   if (name === undefined) return null;
   const hasAttributeOrClosesItself = /[=/]/.test(attributes);
-  const isRealTag = closedTags.has(name) || selfContainedElements.includes(name) || hasAttributeOrClosesItself;
+  const isRealTag = closedTags.has(name) || elementsWithOptionalEndTag.includes(name) || hasAttributeOrClosesItself;
   if (!isRealTag) return null;
   return {
     name,
     closes: slash === '/',
     attribute: (key) => {
       // Matches `key="value"`, `key='value'` or `key=value`, with one group for each form.
-      const value = new RegExp(`\\s${key}\\s*=\\s*(?:"([^"]*)"|'([^']*)'|([^\\s>]+))`, 'i').exec(attributes);
-      return value === null ? null : (value[1] ?? value[2] ?? value[3] ?? '');
+      const match = new RegExp(`\\s${key}\\s*=\\s*(?:"([^"]*)"|'([^']*)'|([^\\s>]+))`, 'i').exec(attributes);
+      return match === null ? null : (match[1] ?? match[2] ?? match[3] ?? '');
     },
   };
 }
 
-/** Removes HTML comments, scripts and styles, which a page does not show. One that is not closed is kept. */
+/**
+ * Removes HTML comments, scripts and styles, which a page does not show. If such an element is not closed, it stays.
+ */
 export const stripHiddenHtml = (html: string): string =>
   html.replaceAll(/<!--[^]*?-->|<(script|style)\b[^]*?<\/\1>/gi, '');
 

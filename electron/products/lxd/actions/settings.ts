@@ -41,32 +41,43 @@ const clusterSettings = [
 export function clusterSettingActions(dialect: LxdDialect): readonly RecipeAction[] {
   return clusterSettings.map(({ id, key, range, help }) => {
     const defaultValue = clusterDefaults[key];
-    const allowed = `Allowed: ${range}. Default: ${defaultValue}.`;
+    const allowedValuesHint = `Allowed: ${range}. Default: ${defaultValue}.`;
     return {
       info: {
         id,
         title: `Set ${key}`,
-        help: `${help} ${allowed}`,
+        help: `${help} ${allowedValuesHint}`,
         group: 'Settings',
         on: 'lab',
         parameters: [
-          { key: 'value', title: key, help: allowed, type: 'text', default: defaultValue, max: 40, required: true },
+          {
+            key: 'value',
+            title: key,
+            help: allowedValuesHint,
+            type: 'text',
+            default: defaultValue,
+            max: 40,
+            required: true,
+          },
         ],
       },
-      plan: (lab) => {
-        const peer = chooseCommandNode(lab);
-        const value = String(lab.settings.value ?? '');
+      plan: (request) => {
+        const commandNode = chooseCommandNode(request);
+        const value = String(request.settings.value ?? '');
         return [
           commandsStep(
             'set',
             `Set ${key} to ${value}`,
-            [[lxdClientCommand(dialect, peer, 'config', 'set', `${key}=${value}`)]],
+            [[lxdClientCommand(dialect, commandNode, 'config', 'set', `${key}=${value}`)]],
             {
-              explainFailure: (output) => explainRejectedValue(output, allowed),
+              explainFailure: (output) => explainRejectedValue(output, allowedValuesHint),
             },
           ),
           commandsStep('show', 'Show the new value and the members', [
-            [lxdClientCommand(dialect, peer, 'config', 'get', key), lxdClientCommand(dialect, peer, 'cluster', 'list')],
+            [
+              lxdClientCommand(dialect, commandNode, 'config', 'get', key),
+              lxdClientCommand(dialect, commandNode, 'cluster', 'list'),
+            ],
           ]),
         ];
       },
@@ -78,7 +89,7 @@ export function clusterSettingActions(dialect: LxdDialect): readonly RecipeActio
  * Extracts the product's message from output such as `Error: cannot set 'cluster.max_voters' to '2': Value must be an
  * odd number equal to or higher than 3`. Returns null for other errors.
  */
-function explainRejectedValue(output: string, allowed: string): FailureExplanation | null {
+function explainRejectedValue(output: string, allowedValuesHint: string): FailureExplanation | null {
   const message = /^Error: (cannot set .*|.*[Ii]nvalid value.*)$/m.exec(output)?.[1];
-  return message === undefined ? null : { message, fix: allowed };
+  return message === undefined ? null : { message, fix: allowedValuesHint };
 }

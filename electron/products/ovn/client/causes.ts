@@ -44,11 +44,10 @@ export interface FailedServer {
 /**
  * Lists the certificate errors that a client can get, each with its advice. The patterns match the messages of OpenSSL,
  * and those of BoringSSL in the desktop app.
- * @param from the node of the client
  */
 export function listCertificateCauses(
   { lab, node, database, clients }: FailedServer,
-  from: string,
+  clientNode: string,
 ): readonly KnownCause[] {
   const buildRenewalCause = (pattern: RegExp, cause: string, remedy: Remedy | undefined): KnownCause => ({
     pattern,
@@ -67,8 +66,8 @@ export function listCertificateCauses(
     ),
     buildRenewalCause(
       /alert.certificate.expired/i,
-      `The certificate of the client on ${from} has expired.`,
-      clients.getRenewalRemedy?.(from, 'client'),
+      `The certificate of the client on ${clientNode} has expired.`,
+      clients.getRenewalRemedy?.(clientNode, 'client'),
     ),
   ];
 }
@@ -76,8 +75,9 @@ export function listCertificateCauses(
 /**
  * Suggests a repair if the server's own listener settings explain a client's error. Returns null for other causes, e.g.
  * a firewall.
- * A remote is an address on which the server listens, e.g. `ptcp:6641`. A remote that starts with `db:` makes it listen
- * on the `target` of each row in the table `Connection`. The cases are:
+ *
+ * A *remote* is an address on which the server listens, e.g. `ptcp:6641`. A remote that starts with `db:` stands for
+ * the `target` address of each row in the table `Connection`. The cases are:
  * 1. The port's `Connection` row is read-only: make it writable.
  * 2. There is no remote on the port: add one, as an option or in the table.
  */
@@ -91,38 +91,40 @@ export function suggestListenerRepair(
   const isOnPort = (remote: string) => remote.split(':')[1] === port;
   const adviseCommand = (introduction: string, command: string) =>
     advise(lab, introduction, { do: 'type', node, command });
-  const usesTable = remotes.some((remote) => remote.startsWith('db:'));
+  const usesConnectionTable = remotes.some((remote) => remote.startsWith('db:'));
   const connectionOnPort = connections.find(({ target }) => isOnPort(target));
   if (error.includes('read only mode')) {
-    // A backup in an active-backup lab gives the same error. So unless the database uses Raft (`hasVotes`), the
-    // `Connection` row must be marked read-only to be the cause.
+    // A backup in an active-backup lab gives the same error. So without Raft, the row is only the cause if it is marked
+    // read-only.
+    const usesRaft = hasVotes(database);
     const isRowTheCause =
-      usesTable && connectionOnPort !== undefined && (connectionOnPort.readOnly || hasVotes(database));
+      usesConnectionTable && connectionOnPort !== undefined && (connectionOnPort.readOnly || usesRaft);
     if (!isRowTheCause) return null;
     const cause = `The server has opened ${connectionOnPort.target} read-only.`;
     // The server only reopens a listener whose target has changed, so the same target is written in another form.
-    const target = respellWildcardTarget(connectionOnPort.target);
-    if (target === null)
+    const respelledTarget = respellWildcardTarget(connectionOnPort.target);
+    if (respelledTarget === null)
       return { fix: `${cause} Set read_only=false in the table Connection, and restart the servers.` };
-    const change = formatShellLine([
+    const ctlArguments = formatShellLine([
       'set',
       'Connection',
       connectionOnPort.uuid,
       'read_only=false',
-      `target="${target}"`,
+      `target="${respelledTarget}"`,
     ]);
     return adviseCommand(
       `${cause} It only applies a change together with a new target`,
-      `${formatLocalCtlCommand(database)} ${change}`,
+      `${formatLocalCtlCommand(database)} ${ctlArguments}`,
     );
   }
-  const hasRemoteOnPort = remotes.some(isOnPort) || (usesTable && connectionOnPort !== undefined);
+  const hasRemoteOnPort = remotes.some(isOnPort) || (usesConnectionTable && connectionOnPort !== undefined);
   if (clients.listenerSource === undefined || hasRemoteOnPort) return null;
   const introduction = `The server has no remote on port ${port}. Add it`;
   const adviseAddRemote = (remote: string) =>
     adviseCommand(introduction, `${formatAppctlPrefix(database)} ovsdb-server/add-remote ${remote}`);
   if (clients.listenerSource === 'by option') return adviseAddRemote(`p${protocol}:${port}:0.0.0.0`);
-  if (!usesTable) return adviseAddRemote(`db:${database.name},${database.id.toUpperCase()}_Global,connections`);
+  if (!usesConnectionTable)
+    return adviseAddRemote(`db:${database.name},${database.id.toUpperCase()}_Global,connections`);
   // `set-connection` replaces all rows, so the existing targets are repeated.
   const targets = [...connections.map(({ target }) => target), `p${protocol}:${port}`];
   return adviseCommand(introduction, `${formatLocalCtlCommand(database)} set-connection ${formatShellLine(targets)}`);

@@ -18,25 +18,28 @@ import { findNextHopRouter } from './next-router.ts';
 import { isDhcpRequest, getMulticastMac, type TraceProbe } from './probe.ts';
 import type { DatapathTraversal, UnparsedFlow } from './trace-output.ts';
 
-/**
- * The reasons why ovn-trace's result may be wrong. `unparsed` lists the flows that ovn-trace could not parse, and has
- * ignored.
- */
+/** The reasons why ovn-trace's result may be wrong. */
 interface TraceCaveats {
+  /** The flows that ovn-trace could not parse, and has ignored. */
   readonly unparsed?: readonly UnparsedFlow[];
   /** Explains why the flows of a passage may not be those of the real packet, or returns null. */
   readonly explainUncertainty?: (passage: DatapathTraversal) => string | null;
 }
 
+/** Whether a port is a switch port without a peer. A port with a peer leads on to a router or switch. */
+const isWorkloadPort = (ownedPort: OwnedPort | null): boolean =>
+  ownedPort?.kind === 'switch' && ownedPort.port.peer === null;
+
 /**
- * Converts ovn-trace's passages (the flows matched in one switch or router each) into the hops that the user sees: the
- * sender, one hop per passage, and the receiver. The hops are corrected with the lab's real state, because ovn-trace
- * only knows the logical flows: it delivers to unbound ports, and through dead gateways and tunnels. Each hop starts as
- * a draft, whose `stops` says whether the packet ends there: true, false or `'maybe'`. Finalising marks the hops after
- * the first stop as not reached.
- * @param tunnels the state of the tunnels, or null to judge by the logical flows alone (`onlyRules`)
- * @param probe the packet. Its `isAnswer` is set if the packet is the reply to an earlier one
- * @param passages empty if the workload would not find its next hop
+ * Converts ovn-trace's result into the hops that the user sees: the sender, one hop for each passage through a switch
+ * or router, and the receiver.
+ *
+ * ovn-trace only knows the logical flows, so it delivers to unbound ports, and through dead gateways and tunnels. The
+ * hops are therefore corrected with the lab's real state. Each hop starts as a draft, whose `stops` says whether the
+ * packet ends there: true, false or `'maybe'`. At the end, the hops after the first stop are marked as not reached.
+ * @param tunnels the state of the tunnels, or null to ignore the lab's state and judge by the logical flows alone
+ * @param probe the packet
+ * @param passages empty if the sender cannot resolve its next hop
  */
 export function buildTraceHops(
   network: LogicalNetwork,
@@ -46,13 +49,13 @@ export function buildTraceHops(
   { unparsed = [], explainUncertainty = () => null }: TraceCaveats = {},
 ): readonly TraceHop[] {
   const ports = indexPortsByName(network);
-  const onlyRules = tunnels === null;
+  const ignoresLabState = tunnels === null;
   const isMulticast = getMulticastMac(probe.from.owner, probe.destination) !== null;
-  const finalise = (allDrafts: readonly HopDraft[]) =>
+  const applyLabStateAndFinalise = (allDrafts: readonly HopDraft[]) =>
     finaliseHops(
-      onlyRules ? allDrafts : stopAtMissingMappings(network, stopAtBrokenTunnels(network, tunnels, allDrafts)),
+      ignoresLabState ? allDrafts : stopAtMissingMappings(network, stopAtBrokenTunnels(network, tunnels, allDrafts)),
     );
-  let drafts = [buildSenderHop(ports, probe, onlyRules)];
+  let drafts = [buildSenderHop(ports, probe, ignoresLabState)];
   // The sender finds no MAC address for its next hop, so the packet stops at the sender's switch.
   if ('missing' in probe.nextHop) {
     const { owner, port } = probe.from;
@@ -68,33 +71,33 @@ export function buildTraceHops(
   }
   let lastExitPort: OwnedPort | null = null;
   for (const [index, passage] of passages.entries()) {
-    // Each passage becomes one hop. Its text is overridden if the lab's state or a known gap of ovn-trace applies.
     const ingress = ports.get(passage.inPort);
     if (ingress === undefined) continue;
     const nextPassage = passages[index + 1];
     const destinationOutput = passage.outputs.find((name) => name === probe.to?.port.name);
-    // A passage's `egress` lists the ports whose egress pipeline the packet has entered, and `outputs` those by which
-    // it has left. If the packet is flooded, follow the output to its destination. A packet for a NAT address of the
-    // router itself has no output: it enters the router again from the last egress port.
+    // If the packet is flooded, follow the output to its destination. A packet for a NAT address of the router itself
+    // has no output: it enters the router again by the port of its last egress pipeline.
     const reentryPort = nextPassage === undefined ? null : (passage.egress.at(-1) ?? null);
     const outPort = destinationOutput ?? passage.outputs.at(-1) ?? reentryPort;
-    const disabledName =
+    const disabledCauseName =
       outPort === null && 'mac' in probe.nextHop
         ? findDisabledCause(ports, passages.slice(0, index + 1), { mac: probe.nextHop.mac, ip: probe.destination })
         : null;
     const unparsedRules = listUnparsedRules(network, ingress, unparsed);
-    const currentNode = onlyRules ? null : (drafts.findLast(({ node }) => node !== null)?.node ?? null);
+    const currentNode = ignoresLabState ? null : (drafts.findLast(({ node }) => node !== null)?.node ?? null);
     const uncertainty = explainUncertainty(passage) ?? explainRemoteLoadBalancer(ingress, passage, currentNode);
     const { node, fault } = locateGatewayChassis(ingress, passage);
-    const gatewayFault = onlyRules ? null : fault;
-    const isStoppedOnlyByArp = disabledName === null && gatewayFault === null && needsMacResolution(passage);
-    const continuation = isStoppedOnlyByArp ? continuePastRouter(network, ports, passage, probe, onlyRules) : null;
+    const gatewayFault = ignoresLabState ? null : fault;
+    const isStoppedOnlyByArp = disabledCauseName === null && gatewayFault === null && needsMacResolution(passage);
+    const continuation = isStoppedOnlyByArp
+      ? continuePastRouter(network, ports, passage, probe, ignoresLabState)
+      : null;
     // Of the corrections below, a later one overrides an earlier one.
     drafts.push({
       ...buildPassageHop(network, ports, passage, ingress, outPort),
       node,
       ...(gatewayFault === null ? {} : { text: gatewayFault, stops: true }),
-      ...(disabledName === null ? {} : { text: `${portTitle(ports, disabledName)} is disabled` }),
+      ...(disabledCauseName === null ? {} : { text: `${portTitle(ports, disabledCauseName)} is disabled` }),
       ...(uncertainty === null ? {} : { text: uncertainty, stops: 'maybe' }),
       ...(unparsedRules.length === 0 ? {} : { unparsed: unparsedRules }),
       ...continuation?.router,
@@ -103,13 +106,14 @@ export function buildTraceHops(
     // hops.
     if (isMulticast && outPort !== null)
       return finaliseHops([...drafts.slice(0, -1), ...buildFloodHop(ports, probe, passage, drafts)]);
-    if (continuation !== null && continuation.rest.length > 0) return finalise([...drafts, ...continuation.rest]);
+    if (continuation !== null && continuation.rest.length > 0)
+      return applyLabStateAndFinalise([...drafts, ...continuation.rest]);
     if (isTtlExpired(passage)) drafts = collapseLoop(drafts);
     lastExitPort = ports.get(outPort ?? passage.egress.at(-1) ?? '') ?? null;
-    // The packet has reached the workload that it was sent to. A port with a peer would lead on to a router or switch.
-    if (destinationOutput !== undefined && lastExitPort?.kind === 'switch' && lastExitPort.port.peer === null) break;
+    // The packet has reached the workload that it was sent to.
+    if (destinationOutput !== undefined && isWorkloadPort(lastExitPort)) break;
   }
-  const destination = lastExitPort?.kind === 'switch' && lastExitPort.port.peer === null ? lastExitPort : probe.to;
+  const destination = isWorkloadPort(lastExitPort) ? lastExitPort : probe.to;
   const lastDraft = drafts.at(-1);
   // The packet has left the last switch or router, but by a port that leads neither to a workload nor to another
   // passage.
@@ -120,15 +124,18 @@ export function buildTraceHops(
   }
   // No port has the destination address, so the trace has assumed a host that OVN does not know.
   const isReceiverGuessed = 'mac' in probe.nextHop && probe.nextHop.isGuessed === true && !probe.isAnswer;
-  if (isReceiverGuessed && !onlyRules && lastDraft?.stops === false) {
+  if (isReceiverGuessed && !ignoresLabState && lastDraft?.stops === false) {
     const text = `No port has ${probe.destination}. The packet only goes on if a host that OVN does not know has that address`;
     drafts[drafts.length - 1] = { ...lastDraft, text, stops: 'maybe' };
   }
-  if (destination?.kind === 'switch') drafts.push(buildReceiverHop(destination.port, probe, onlyRules));
-  return finalise(drafts);
+  if (destination?.kind === 'switch') drafts.push(buildReceiverHop(destination.port, probe, ignoresLabState));
+  return applyLabStateAndFinalise(drafts);
 }
 
-/** Builds the last hop of a broadcast: its switch, which floods it to many ports, or replies to it itself. */
+/**
+ * Turns the last draft into the final hop of a broadcast: a switch that floods the packet to many ports, or replies to
+ * it itself. Returns a list with that one hop.
+ */
 function buildFloodHop(
   ports: PortsByName,
   probe: TraceProbe,
@@ -149,23 +156,23 @@ function buildFloodHop(
 }
 
 /**
- * Continues a trace that ovn-trace has ended where a router sends an ARP request for its next hop. Returns changes to
- * the router's hop as `router`, and the hops after it as `rest`. There are three cases:
- * 1. The next switch has no port by which the packet could leave, so the result is null. Only hosts that OVN knows
- *    could respond there, and the router would already have their addresses.
+ * Continues a trace that ovn-trace has ended because a router sends an ARP request for its next hop. There are three
+ * cases:
+ * 1. The next switch has no port by which the packet could leave. The result is null: only hosts that OVN knows could
+ *    respond there, and the router would already have their addresses.
  * 2. The next switch has ACLs, the next hop is another router, or an ARP response cannot be assumed. The router's hop
  *    is marked as uncertain.
- * 3. Otherwise the next switch and the receiver are added.
+ * 3. Otherwise, hops for the next switch and the receiver follow.
  */
 function continuePastRouter(
   network: LogicalNetwork,
   ports: PortsByName,
   passage: DatapathTraversal,
   probe: TraceProbe,
-  onlyRules: boolean,
+  ignoresLabState: boolean,
 ) {
-  const { out = '', address } = getRoutingDecision(passage, probe.destination);
-  const switchSidePort = [...ports.values()].find(({ port }) => port.peer === out);
+  const { out: routerOutPort = '', address: nextHopAddress } = getRoutingDecision(passage, probe.destination);
+  const switchSidePort = [...ports.values()].find(({ port }) => port.peer === routerOutPort);
   const nextSwitch = switchSidePort?.kind === 'switch' ? switchSidePort.owner : undefined;
   const isReplyToNextSwitch = probe.isAnswer === true && probe.to?.kind === 'switch' && probe.to.owner === nextSwitch;
   // A reply leaves by the port of the original sender, and any other packet by the port that accepts unknown addresses.
@@ -173,16 +180,16 @@ function continuePastRouter(
     isReplyToNextSwitch ? one === probe.to?.port : one.addresses.includes('unknown'),
   );
   if (switchSidePort === undefined || nextSwitch === undefined || exitPort === undefined) return null;
-  const arpText = `Routes it to ${portTitle(ports, out)}, and asks for the MAC address of ${address}`;
+  const arpText = `Routes it to ${portTitle(ports, routerOutPort)}, and asks for the MAC address of ${nextHopAddress}`;
   const isNextHopARouter = findNextHopRouter(network, ports, passage, probe.destination) !== null;
   // The original sender exists, so it will respond to ARP for its own address.
-  const isArpResponseAssumed = onlyRules || (isReplyToNextSwitch && address === probe.destination);
+  const isArpResponseAssumed = ignoresLabState || (isReplyToNextSwitch && nextHopAddress === probe.destination);
   if (isNextHopARouter || nextSwitch.acls.length > 0 || !isArpResponseAssumed)
     return {
       router: { text: `${arpText}. The packet only goes on if that host answers`, stops: 'maybe' } as const,
       rest: [],
     };
-  const hop = {
+  const switchHop = {
     ...emptyHopFields,
     kind: 'switch',
     id: nextSwitch.id,
@@ -191,8 +198,8 @@ function continuePastRouter(
     outPort: exitPort.name,
   } as const;
   return {
-    router: { text: arpText, outPort: out, stops: false },
-    rest: [{ ...hop, text: 'Has no ACLs', stops: false }, buildReceiverHop(exitPort, probe, onlyRules)],
+    router: { text: arpText, outPort: routerOutPort, stops: false },
+    rest: [{ ...switchHop, text: 'Has no ACLs', stops: false }, buildReceiverHop(exitPort, probe, ignoresLabState)],
   };
 }
 
@@ -200,7 +207,7 @@ function continuePastRouter(
 function collapseLoop(drafts: readonly HopDraft[]): HopDraft[] {
   const lastDraft = drafts.at(-1);
   if (lastDraft === undefined) return [];
-  // The positions at which the packet has entered by the same port as in the last hop: one for each round.
+  // The hops that the packet entered by the same port as the last hop: one for each round.
   const visitIndexes = drafts.flatMap(({ inPort }, index) => (inPort === lastDraft.inPort ? index : []));
   if (visitIndexes.length === 1) return drafts.with(-1, { ...lastDraft, text: 'The TTL runs out' });
   const idsInLoop = new Set(drafts.slice(visitIndexes.at(-2)).map(({ id }) => id));

@@ -5,8 +5,8 @@ import { networkWords } from '../words.ts';
 const words = networkWords.view;
 
 /**
- * The delay before each attempt to load the worker. Retries are needed because browsers cancel requests while a lab's
- * networks are created (see lib/styles.ts).
+ * The delay before each attempt to load the worker. Retries are needed because a browser cancels its requests when the
+ * host's network interfaces change, as they do while a lab's networks are created.
  */
 const loadRetryDelaysMs = [0, 50, 100, 200, 400, 800, 1600, 3200];
 /** The timeout for one response of the worker. */
@@ -19,40 +19,40 @@ const responseTimeoutMs = 120_000;
  */
 export class ElkWorker {
   #worker: Worker | null = null;
-  #queue: Promise<unknown> = Promise.resolve();
-  readonly #closed = new AbortController();
+  #lastQueuedLayout: Promise<unknown> = Promise.resolve();
+  readonly #closeController = new AbortController();
 
   /** Lays out a graph. Calls run one after the other. @throws Error with a message for the user */
   layout(graph: ElkNode): Promise<ElkNode> {
-    const result = this.#queue.then(async () => {
+    const result = this.#lastQueuedLayout.then(async () => {
       this.#worker ??= await this.#start();
       return this.#request<ElkNode>(this.#worker, { cmd: 'layout', graph });
     });
     // The caller receives the error through `result`, and the queue continues.
-    this.#queue = result.catch(() => undefined);
+    this.#lastQueuedLayout = result.catch(() => undefined);
     return result;
   }
 
   close(): void {
-    this.#closed.abort();
+    this.#closeController.abort();
     this.#worker?.terminate();
   }
 
   /** Loads the worker and registers the layout algorithm, with retries. */
   async #start(): Promise<Worker> {
-    let cause: unknown;
+    let lastError: unknown;
     for (const delayMs of loadRetryDelaysMs) {
       await new Promise((resolve) => setTimeout(resolve, delayMs));
-      this.#closed.signal.throwIfAborted();
+      this.#closeController.signal.throwIfAborted();
       const worker = new Worker(workerUrl);
       try {
         await this.#request(worker, { cmd: 'register', algorithms: ['layered'] });
         return worker;
       } catch (error) {
-        cause = error;
+        lastError = error;
       }
     }
-    throw new Error(words.notLoaded, { cause });
+    throw new Error(words.notLoaded, { cause: lastError });
   }
 
   /**
@@ -60,14 +60,16 @@ export class ElkWorker {
    * still be computing.
    */
   async #request<T>(worker: Worker, message: object): Promise<T> {
-    const requestEnded = new AbortController();
-    const timer = setTimeout(() => requestEnded.abort(), responseTimeoutMs);
-    const signal = AbortSignal.any([requestEnded.signal, this.#closed.signal]);
+    // Aborted at the timeout, which rejects the request. Also aborted after the response, which only releases the
+    // listener.
+    const requestController = new AbortController();
+    const timer = setTimeout(() => requestController.abort(), responseTimeoutMs);
+    const signal = AbortSignal.any([requestController.signal, this.#closeController.signal]);
     try {
       return await new Promise<T>((resolve, reject) => {
         signal.throwIfAborted();
         signal.addEventListener('abort', () => reject(new Error(words.tooSlow(responseTimeoutMs / 1000))));
-        worker.onerror = ({ message: why }) => reject(new Error(why));
+        worker.onerror = ({ message: reason }) => reject(new Error(reason));
         worker.onmessage = ({ data: { data, error } }: MessageEvent<{ data: T; error?: Error }>) =>
           error === undefined ? resolve(data) : reject(new Error(error.message));
         worker.postMessage({ id: 0, ...message });
@@ -78,7 +80,7 @@ export class ElkWorker {
       throw error;
     } finally {
       clearTimeout(timer);
-      requestEnded.abort();
+      requestController.abort();
     }
   }
 }

@@ -7,18 +7,18 @@ import { listRaftServerIds } from '../../../../core/recipes/database-health.ts';
 
 /**
  * How long a leftover vote must persist before it is reported. A member that leaves by itself gives up its votes first,
- * but the observer sees the two changes at different times.
+ * but the observer may see it leave before it sees the votes go.
  */
 const debounceMs = 2000;
 
 /**
- * Wraps the observer of a MicroOVN lab to add a warning for each node that `microovn cluster remove --force` has
- * removed, which leaves its servers voting in OVN's databases.
+ * Wraps the observer of a MicroOVN lab, to add a warning for each former member whose servers still vote in OVN's
+ * databases. `microovn cluster remove --force` leaves such votes behind.
  */
-export const withFormerMembers = (lab: string, watch: ProductWatch): ProductWatch => ({
-  react: () => watch.react?.(),
+export const withFormerMembers = (lab: string, observer: ProductWatch): ProductWatch => ({
+  react: () => observer.react?.(),
   current: (hasPersisted) => {
-    const observations = watch.current(hasPersisted);
+    const observations = observer.current(hasPersisted);
     const formerMembers = findLeftoverVoters(observations).filter(({ node }) =>
       hasPersisted(`former ${node}`, debounceMs),
     );
@@ -41,6 +41,7 @@ export const withFormerMembers = (lab: string, watch: ProductWatch): ProductWatc
 function findLeftoverVoters({ members = [], databases }: Observations) {
   const isMemberListCurrent = members.some(({ answers }) => answers);
   if (!isMemberListCurrent) return [];
+  // `cluster` is MicroOVN's own database.
   const ovnDatabases = databases.filter(({ id }) => id !== 'cluster');
   // Every database view has one replica entry for each node of the lab, so the first view lists all nodes.
   const nonMembers = (ovnDatabases[0]?.replicas ?? []).filter(({ node }) =>

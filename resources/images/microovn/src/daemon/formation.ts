@@ -26,11 +26,9 @@ import { findCaProblem, type KeyPair } from './x509.ts';
 import { writeDaemonLog } from './log.ts';
 
 /**
- * Formation is how a node becomes a member of a MicroOVN cluster: by a bootstrap or a join. While it runs, the file
- * `paths.unfinished` exists, so that the next daemon can roll back after a crash.
- * A member's *identity* is its name, its addresses (`encapIp` is the one for tunnels), and two key pairs: its own
- * (`server`), and the one that all members share (`cluster`). The `authority` is the CA for OVN's certificates. A
- * member's services are recorded as `planned` until they run.
+ * Formation is how a node becomes a member of a MicroOVN cluster: by a bootstrap or a join. A marker file exists
+ * meanwhile, so that the next daemon can roll back after a crash. A member's *identity* is its name, its addresses, its
+ * own key pair, and the key pair that all members share.
  */
 type BootstrapControlRequest = Extract<ControlRequest, { action: 'bootstrap' }>;
 type JoinControlRequest = Extract<ControlRequest, { action: 'join' }>;
@@ -64,7 +62,7 @@ export async function bootstrapMicroOvnCluster(
   const identity: MemberIdentity = {
     name,
     address,
-    encapIp: request.encapsulationAddress ?? defaultEncapsulation(address),
+    encapIp: request.encapsulationAddress ?? getDefaultEncapsulationIp(address),
     server: newServerCertificate(name, address),
     cluster: newClusterCertificate(name),
   };
@@ -72,23 +70,26 @@ export async function bootstrapMicroOvnCluster(
   let memberToCleanUp: NodeMember | null = null;
   try {
     saveIdentity(paths, identity);
-    const authority = request.ca ?? createCertificateAuthority();
+    const certificateAuthority = request.ca ?? createCertificateAuthority();
     const services = request.services ?? ALL_SERVICES;
     const newMember = new NodeMember(paths, identity, settings);
     memberToCleanUp = newMember;
-    const { server, database } = newMember;
+    const { server: databaseServer, database: databaseClient } = newMember;
+    const existingCentralAddresses: readonly string[] = [];
     await awaitAll([
-      // The empty list means that no other member runs `central` yet. `exclusively` serialises changes of services.
-      newMember.exclusively(() => newMember.services.start(services, [], authority)),
+      newMember.exclusively(() => newMember.services.start(services, existingCentralAddresses, certificateAuthority)),
       newMember.listen(),
       (async () => {
-        await server.create(address);
-        // Connect to the new server at once.
-        database.reselect();
+        await databaseServer.create(address);
+        // Switch the database client to the new server at once.
+        databaseClient.reselect();
         const certificate = identity.server.certificate;
         const firstMember = { name, address, certificate, encapIp: identity.encapIp, planned: services };
         const autoRenewsCa = request.ca === undefined;
-        await database.transact(buildInitialContents(firstMember, authority, autoRenewsCa), FORMATION_TIMEOUT_MS);
+        await databaseClient.transact(
+          buildInitialContents(firstMember, certificateAuthority, autoRenewsCa),
+          FORMATION_TIMEOUT_MS,
+        );
       })(),
     ]);
     await finishFormation(newMember, services);
@@ -115,9 +116,10 @@ export async function joinMicroOvnCluster(
   writeDaemonLog(`join: as ${request.name} at ${request.address}`);
   const token = decodeJoinToken(request.token);
   const { name, address } = request;
-  const encapIp = request.encapsulationAddress ?? defaultEncapsulation(address);
+  const encapsulationIp = request.encapsulationAddress ?? getDefaultEncapsulationIp(address);
   const serverKeyPair = newServerCertificate(name, address);
-  // These files are needed after a crash, to remove this member from the cluster again.
+  // Store the key pair and the members' addresses first: after a crash, they are needed to remove this node from the
+  // cluster again.
   writeFileIfChanged(paths.serverCertificate, serverKeyPair.certificate);
   writeFileIfChanged(paths.serverKey, serverKeyPair.key);
   const { join_addresses: addresses } = token;
@@ -136,7 +138,7 @@ export async function joinMicroOvnCluster(
       address,
       secret,
       services,
-      encapIp,
+      encapIp: encapsulationIp,
       extensions: EXTENSIONS,
     });
   } catch (error) {
@@ -146,17 +148,22 @@ export async function joinMicroOvnCluster(
   writeDaemonLog(`join: accepted with ${response.services.join(', ')}`);
   let memberToCleanUp: NodeMember | null = null;
   try {
-    const identity: MemberIdentity = { name, address, encapIp, server: serverKeyPair, cluster: response.cluster };
+    const identity: MemberIdentity = {
+      name,
+      address,
+      encapIp: encapsulationIp,
+      server: serverKeyPair,
+      cluster: response.cluster,
+    };
     // Save the truststore (the list of known members) before the identity: a daemon that crashes in between needs to
     // know the other members to undo the join.
     saveTruststore(paths, response.members);
     saveIdentity(paths, identity);
     const newMember = new NodeMember(paths, identity, settings);
     memberToCleanUp = newMember;
-    // `centrals` are the addresses of the members that already run the service `central`.
-    const { services, centrals, authority } = response;
+    const { services, centrals: existingCentralAddresses, authority: certificateAuthority } = response;
     await awaitAll([
-      newMember.exclusively(() => newMember.services.start(services, centrals, authority)),
+      newMember.exclusively(() => newMember.services.start(services, existingCentralAddresses, certificateAuthority)),
       newMember
         .listen()
         .then(() => newMember.announce(FORMATION_TIMEOUT_MS))
@@ -172,15 +179,15 @@ export async function joinMicroOvnCluster(
 }
 
 /** Waits for all promises even if one fails, so that nothing is still running when the node is reset. */
-async function awaitAll(work: readonly Promise<unknown>[]): Promise<void> {
-  for (const result of await Promise.allSettled(work)) if (result.status === 'rejected') throw result.reason;
+async function awaitAll(promises: readonly Promise<unknown>[]): Promise<void> {
+  for (const result of await Promise.allSettled(promises)) if (result.status === 'rejected') throw result.reason;
 }
 
 /** Records the planned services as running, and removes the marker of the unfinished formation. */
 async function finishFormation(member: NodeMember, services: readonly MicroOvnService[]): Promise<void> {
   const { name } = member.identity;
-  const plan = () => [updateMember(name, { services: toOvsdbSet(services), planned: toOvsdbSet([]) })];
-  await member.database.change(plan, FORMATION_TIMEOUT_MS);
+  const buildOperations = () => [updateMember(name, { services: toOvsdbSet(services), planned: toOvsdbSet([]) })];
+  await member.database.change(buildOperations, FORMATION_TIMEOUT_MS);
   rmSync(member.paths.unfinished);
   writeDaemonLog('formation: done');
 }
@@ -222,34 +229,34 @@ function checkNameAndAddress({ name, address }: ControlRequest): void {
  * Returns the default address for tunnels. The userspace datapath can only use the address of a bridge, and in
  * Quorate's nodes that is the address in the underlay network.
  */
-function defaultEncapsulation(address: string): string {
+function getDefaultEncapsulationIp(address: string): string {
   const underlay = process.env['QUORATE_UNDERLAY'];
-  // The variable has an address with a prefix length, such as `/24`, which is removed.
+  // The variable holds an address with a prefix length, such as `/24`.
   return underlay === undefined || underlay === '' ? bareAddress(address) : underlay.replace(/\/\d+$/, '');
 }
 
 /**
- * Resets the node if the daemon crashed during a bootstrap or join, so that it can be tried again. After a join, it
- * first tries to remove this node from the cluster: as a member if its identity was saved, and otherwise through a
- * request to another member.
+ * Resets the node if the daemon crashed during a bootstrap or join, so that it can be tried again. For a join, it first
+ * tries to remove this node from the cluster: as a member if its identity was saved, and otherwise through a request to
+ * another member.
  */
 export async function rollBackUnfinished(paths: MicroOvnPaths, settings: MemberSettings): Promise<void> {
-  const unfinished = readFlatYaml(paths.unfinished);
-  if (unfinished === null) return;
-  writeDaemonLog(`start: rolls back an unfinished ${unfinished['action'] ?? 'change'}`);
+  const marker = readFlatYaml(paths.unfinished);
+  if (marker === null) return;
+  writeDaemonLog(`start: rolls back an unfinished ${marker['action'] ?? 'change'}`);
   const identity = loadIdentity(paths);
-  if (unfinished['action'] === 'join' && identity !== null) {
+  if (marker['action'] === 'join' && identity !== null) {
     const member = new NodeMember(paths, identity, settings);
     await member.database.ready(5000).catch((error: unknown) => writeDaemonLog(`start: ${describeThrownValue(error)}`));
     await member.leave();
     member.close();
-  } else if (unfinished['action'] === 'join') await withdrawJoin(paths, unfinished);
+  } else if (marker['action'] === 'join') await withdrawJoin(paths, marker);
   await resetNode(paths, /* keepsBackup */ false);
 }
 
 /** Tells an existing member to remove this node, after a join that was interrupted before its identity was saved. */
-async function withdrawJoin(paths: MicroOvnPaths, unfinished: Readonly<Record<string, string>>): Promise<void> {
-  const { name = '', fingerprint = '', addresses = '' } = unfinished;
+async function withdrawJoin(paths: MicroOvnPaths, marker: Readonly<Record<string, string>>): Promise<void> {
+  const { name = '', fingerprint = '', addresses = '' } = marker;
   const path = `/core/internal/cluster/${encodeURIComponent(name)}`;
   for (const address of addresses.split(',')) {
     try {
