@@ -15,7 +15,7 @@ import { words } from '../lib/words.ts';
  */
 export interface DeployForm {
   name: string;
-  /** The engine target on which the lab runs; empty for the default. */
+  /** Where the lab runs; empty for the default. */
   on: string;
   vm: boolean;
   nodes: string;
@@ -79,24 +79,29 @@ export function toDeployRequestInput(recipe: string, form: DeployForm, parameter
 export function groupDeployFormErrors(error: WireError | null, parameters: readonly Parameter[]): DeployFormErrors {
   const byField = new Map<string, WireError>();
   const others: WireError[] = [];
-  const keys = ['name', 'on', 'vm', 'nodes', 'memoryMiB', ...parameters.map(({ key }) => key)];
-  for (const fieldError of error === null ? [] : [error, ...(error.others ?? [])]) {
-    const field = findErrorField(fieldError, keys);
+  const fieldKeys = ['name', 'on', 'vm', 'nodes', 'memoryMiB', ...parameters.map(({ key }) => key)];
+  const allErrors = error === null ? [] : [error, ...(error.others ?? [])];
+  for (const fieldError of allErrors) {
+    const { at: positionInField } = fieldError;
+    const field = findErrorField(fieldError, fieldKeys);
     const labelled = { ...fieldError, message: withFormLabels(fieldError.message, parameters) };
     if (field === null) others.push(labelled);
-    else if (fieldError.at === undefined) byField.set(field, labelled);
-    else byField.set(field, withLine(labelled, fieldError.at.line, byField.get(field)));
+    else if (positionInField === undefined) byField.set(field, labelled);
+    else byField.set(field, appendLineError(labelled, positionInField.line, byField.get(field)));
   }
   return { byField, others };
 }
 
 /**
- * Adds the line number to an error in a multi-line field, and appends it to that field's earlier errors.
- * @param earlier the errors on the lines above
+ * Adds the line number to an error in a multi-line field, and appends it to the errors on that field's earlier lines.
  */
-function withLine({ fix = '', ...error }: WireError, line: number, earlier: WireError | undefined): WireError {
+function appendLineError(
+  { fix = '', ...error }: WireError,
+  line: number,
+  earlierErrors: WireError | undefined,
+): WireError {
   const message = words.options.inLine(line, `${error.message} ${fix}`.trimEnd());
-  return { ...error, message: earlier === undefined ? message : `${earlier.message}\n${message}` };
+  return { ...error, message: earlierErrors === undefined ? message : `${earlierErrors.message}\n${message}` };
 }
 
 /**

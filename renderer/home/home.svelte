@@ -26,10 +26,10 @@
 
   /** The home page: notices about the engine, then the user's labs, the recipes to deploy, and the walkthroughs. */
   interface Props {
-    onOptions: (recipe: RecipeCard, asked?: Partial<LabRequest>, lead?: string) => void;
-    onScript: (lab: string) => void;
+    onOpenDeployOptions: (recipe: RecipeCard, initialRequest?: Partial<LabRequest>, introduction?: string) => void;
+    onShowScript: (lab: string) => void;
   }
-  let { onOptions, onScript }: Props = $props();
+  let { onOpenDeployOptions, onShowScript }: Props = $props();
   const shell = getShell();
   const snapshots = new SnapshotList(shell);
   snapshots.follow();
@@ -37,14 +37,14 @@
   let failure = $state.raw<{ readonly title: string; readonly error: WireError } | null>(null);
   /** The last imported file, if it has validation errors. */
   let refusedFile = $state.raw<{ readonly name: string; readonly checked: CheckedFile } | null>(null);
-  let importFile = $state<ReturnType<typeof ImportFile> | null>(null);
+  let fileImporter = $state<ReturnType<typeof ImportFile> | null>(null);
 
   const engine = $derived(shell.stores.engine);
   const isEngineUnavailable = $derived(engine !== null && engine.state !== 'ready' && engine.state !== 'looking');
   /** The engine's problems that have a fix. Those without one are only shown by `quorate doctor`. */
   const engineNotes = $derived(engine?.state === 'ready' ? (engine.notes ?? []).filter(({ fix }) => fix !== '') : []);
   /** E.g. `2 running, 1 needs attention`. */
-  const counts = $derived(
+  const labCountsText = $derived(
     formatLabCounts(shell.stores.labs ?? [], shell.stores.runs ?? [], (lab) => snapshots.findPartialRestore(lab)),
   );
 
@@ -52,12 +52,9 @@
 
   const nextWalkthroughs = $derived(listNextWalkthroughs(walkthroughs));
   const labCount = $derived(shell.stores.labs?.length);
-  /**
-   * The walkthrough that replaces the list of labs while the user has no lab. `shipped` means that it is part of
-   * Quorate.
-   */
-  const featured = $derived(
-    !isEngineUnavailable && labCount === 0 ? nextWalkthroughs.find(({ shipped }) => shipped) : undefined,
+  /** The walkthrough that replaces the list of labs while the user has no lab. */
+  const featuredWalkthrough = $derived(
+    !isEngineUnavailable && labCount === 0 ? nextWalkthroughs.find(({ shipped: isBuiltIn }) => isBuiltIn) : undefined,
   );
 
   /** With more labs than this, some are scrolled out of view, so a filter field is shown. */
@@ -65,12 +62,12 @@
   const hasFilter = $derived((labCount ?? 0) > maxLabsWithoutFilter);
   let filterText = $state('');
   const labsNote = $derived.by(() => {
-    if (featured !== undefined) return words.home.firstNote;
-    return isEngineUnavailable ? '' : counts;
+    if (featuredWalkthrough !== undefined) return words.home.firstNote;
+    return isEngineUnavailable ? '' : labCountsText;
   });
 
   /** Runs `work`, and shows its error in a dialog with this title. */
-  async function attempt(title: string, work: () => Promise<void>): Promise<void> {
+  async function runOrShowError(title: string, work: () => Promise<void>): Promise<void> {
     failure = null;
     try {
       await work();
@@ -82,12 +79,12 @@
 
   /** Opens the file dialog to import a lab file. The command palette calls this. */
   export function pickFile(): void {
-    importFile?.pick();
+    fileImporter?.pick();
   }
 
   /** Imports a lab file that was dropped on the window. */
   export function takeFile(file: File): void {
-    void importFile?.take(file);
+    void fileImporter?.take(file);
   }
 </script>
 
@@ -97,30 +94,52 @@
   {#each shell.stores.damagedFiles as file (file.path)}<DamagedNote {file} />{/each}
 
   <div class="sections" class:rows={(labCount ?? 0) > mostCards} style:--labs={labCount}>
-    <HomeSection id="labs" title={featured === undefined ? words.home.labs : words.home.first} note={labsNote}>
+    <HomeSection
+      id="labs"
+      title={featuredWalkthrough === undefined ? words.home.labs : words.home.first}
+      note={labsNote}
+    >
       {#snippet actions()}
         {#if hasFilter}<FilterField name={words.home.filterLabs} bind:value={filterText} />{/if}
         <Button small kind="quiet" icon={ListChecks} onclick={() => shell.router.go(resultsRoute(null))}>
           {words.home.results}
         </Button>
-        <ImportFile bind:this={importFile} {onOptions} {attempt} onRefused={(file) => (refusedFile = file)} />
+        <ImportFile
+          bind:this={fileImporter}
+          onOptions={onOpenDeployOptions}
+          attempt={runOrShowError}
+          onRefused={(file) => (refusedFile = file)}
+        />
       {/snippet}
-      {#if featured === undefined}
-        <Labs engineAway={isEngineUnavailable} {snapshots} filter={hasFilter ? filterText : ''} {onScript} />
+      {#if featuredWalkthrough === undefined}
+        <Labs
+          engineAway={isEngineUnavailable}
+          {snapshots}
+          filter={hasFilter ? filterText : ''}
+          onScript={onShowScript}
+        />
       {:else}
-        <WalkthroughCards cards={[featured]} form="featured" {attempt} />
+        <WalkthroughCards cards={[featuredWalkthrough]} form="featured" attempt={runOrShowError} />
       {/if}
     </HomeSection>
 
-    <Recipes {attempt} {onOptions} />
+    <Recipes attempt={runOrShowError} onOptions={onOpenDeployOptions} />
 
     {#if walkthroughs.length > 0}
-      <Learn cards={walkthroughs} next={nextWalkthroughs.find((card) => card !== featured)} {attempt} />
+      <Learn
+        cards={walkthroughs}
+        next={nextWalkthroughs.find((card) => card !== featuredWalkthrough)}
+        attempt={runOrShowError}
+      />
     {/if}
   </div>
 </main>
 {#if failure !== null}<FailureDialog {...failure} onClose={() => (failure = null)} />{/if}
-{#if refusedFile !== null}<RefusedFile {...refusedFile} {onOptions} onClose={() => (refusedFile = null)} />{/if}
+{#if refusedFile !== null}<RefusedFile
+    {...refusedFile}
+    onOptions={onOpenDeployOptions}
+    onClose={() => (refusedFile = null)}
+  />{/if}
 
 <style>
   .home {

@@ -36,7 +36,6 @@ export interface LabRowContent {
   readonly note: string;
   /** Whether the headline or the note is based on an observation of the databases, and so can be out of date. */
   readonly isObserved: boolean;
-  /** The action of the row's button. */
   readonly help: SuggestedLabAction;
 }
 
@@ -61,8 +60,8 @@ export interface LabRowFacts {
 }
 
 /**
- * Decides what a lab's row on the home page shows. The worst problem wins: no engine, a run that waits for the user, an
- * interrupted restore, then what the lab's own screen shows, with the same colour and the same first repair.
+ * Decides what a lab's row on the home page shows. For the lab's health, the row has the same colour and the same first
+ * repair as the lab's own screen.
  */
 export function buildLabRowContent(lab: LabSummary, facts: LabRowFacts): LabRowContent {
   const content = selectContent(lab, facts);
@@ -76,37 +75,38 @@ export function buildLabRowContent(lab: LabSummary, facts: LabRowFacts): LabRowC
 export function buildLastKnownLabRow(
   lab: LabSummary,
   runs: readonly RunView[],
-  restoring: string | undefined,
+  partlyRestoredSnapshot: string | undefined,
 ): LabRowContent {
   const run = runs.find((candidate) => candidate.lab === lab.name);
-  return buildLabRowContent(lab, { run, databases: lab.databases, engineAnswers: true, isWatched: false, restoring });
+  return buildLabRowContent(lab, {
+    run,
+    databases: lab.databases,
+    engineAnswers: true,
+    isWatched: false,
+    restoring: partlyRestoredSnapshot,
+  });
 }
 
 /**
- * Returns the content for the first case that applies. The cases, in order: no engine, a run, a partial restore, a
- * challenge, an interrupted proof, a red headline, an unfinished deploy, nodes that are down, and all nodes running.
- * `mark` is the status icon (`run`: in progress, `todo`: not known), and `help` is the suggested action.
+ * Returns the content for the first case that applies: no engine, a run, a partial restore, a challenge, an interrupted
+ * proof, and otherwise the lab's health. The mark `run` means in progress, and `todo` means not known.
  */
 function selectContent(lab: LabSummary, facts: LabRowFacts): LabRowContent {
-  const { run, databases, engineAnswers, isWatched, restoring } = facts;
-  const openAction: SuggestedLabAction = { do: 'open', title: words.row.open };
-  const runningCount = lab.nodes.filter((node) => node.state === 'running').length;
-  const total = lab.nodes.length;
-  const nodes =
-    runningCount === total || runningCount === 0 ? words.home.nodes(total) : words.row.someRunning(runningCount, total);
-  const base = { nodes, isObserved: false, note: '', tone: 'plain', help: openAction } as const;
+  const { run, engineAnswers, restoring: partlyRestoredSnapshot } = facts;
+  const runningCount = countRunningNodes(lab);
+  const base = buildDefaultContent(lab);
 
   if (!engineAnswers)
     return { ...base, mark: 'todo', group: 'stopped', headline: words.row.unknown, note: words.row.engineAway };
-  if (run !== undefined) return { ...base, ...runContent(run) };
+  if (run !== undefined) return { ...base, ...buildRunContent(run) };
   // The lab is being changed by a run whose steps are not known here, e.g. in another process.
   if (lab.runId !== null || lab.state === 'forming' || lab.warnings[0]?.code === 'change/running')
     return { ...base, mark: 'run', group: 'changing', headline: words.row.changing };
-  if (restoring !== undefined)
+  if (partlyRestoredSnapshot !== undefined)
     return {
       ...base,
       ...needsAttention,
-      headline: words.row.partlyRestored(restoring),
+      headline: words.row.partlyRestored(partlyRestoredSnapshot),
       note: words.row.restoreStopped,
       help: { do: 'finish-restore', title: words.run.finishRestore },
     };
@@ -119,45 +119,67 @@ function selectContent(lab: LabSummary, facts: LabRowFacts): LabRowContent {
       group: runningCount > 0 ? 'running' : 'stopped',
       headline: computeVerdict(lab, 0).text,
     };
-  if (lab.warnings[0]?.code === 'proof/interrupted') return { ...base, ...incompleteContent(lab) };
+  if (lab.warnings[0]?.code === 'proof/interrupted') return { ...base, ...buildIncompleteContent(lab) };
 
-  // From here on, the row is based on the lab's own headline (`verdict`) and on the nodes that are down.
+  return selectHealthContent(lab, facts);
+}
+
+const countRunningNodes = ({ nodes }: LabSummary): number => nodes.filter(({ state }) => state === 'running').length;
+
+/** Returns the fields that a row has unless its case overrides them. */
+function buildDefaultContent(lab: LabSummary) {
+  const openAction: SuggestedLabAction = { do: 'open', title: words.row.open };
+  const runningCount = countRunningNodes(lab);
+  const total = lab.nodes.length;
+  const isPartlyRunning = runningCount > 0 && runningCount < total;
+  const nodes = isPartlyRunning ? words.row.someRunning(runningCount, total) : words.home.nodes(total);
+  return { nodes, isObserved: false, note: '', tone: 'plain', help: openAction } as const;
+}
+
+/**
+ * Returns the content for the lab's health, from the first case that applies: a red verdict, an unfinished deploy, all
+ * nodes stopped, some nodes down, and all nodes running.
+ */
+function selectHealthContent(lab: LabSummary, facts: LabRowFacts): LabRowContent {
+  const { databases, isWatched } = facts;
+  const runningCount = countRunningNodes(lab);
+  const base = buildDefaultContent(lab);
   const verdictInput = { ...lab, nodes: facts.nodes ?? lab.nodes, databases };
   const verdict = computeVerdict(verdictInput, 0);
   const severity = getVerdictSeverity(verdict);
   const actions = facts.actions ?? [];
   const [remedy] = listRepairs(verdictInput, actions);
-  const help: SuggestedLabAction =
-    remedy === undefined ? openAction : { do: 'remedy', title: formatRemedyTitle(remedy, actions), remedy };
+  const suggestedAction: SuggestedLabAction =
+    remedy === undefined ? base.help : { do: 'remedy', title: formatRemedyTitle(remedy, actions), remedy };
   const quorums = databases.map(getQuorum);
   const detailSentence = verdict.detail === '' ? '' : `${verdict.detail}.`;
   const observedRow = { ...base, isObserved: true, headline: verdict.text, note: detailSentence };
   const downNodesSummary = describeDownNodes(lab);
   if (runningCount > 0 && severity === 'danger')
-    return { ...observedRow, ...needsAttention, mark: 'danger', tone: 'danger', help };
+    return { ...observedRow, ...needsAttention, mark: 'danger', tone: 'danger', help: suggestedAction };
   // Whether the quorum of any database is known. If none is, only the states of the nodes can be reported.
   const isQuorumKnown = quorums.some(({ state }) => state !== 'unknown');
   const hasNeverStartedNode = lab.nodes.some(({ state }) => state === 'created');
   const hasNothingElseToReport = downNodesSummary === null && !isQuorumKnown;
   if (lab.state === 'incomplete' && (hasNeverStartedNode || hasNothingElseToReport))
-    return { ...base, ...incompleteContent(lab) };
+    return { ...base, ...buildIncompleteContent(lab) };
   if (runningCount === 0 && downNodesSummary !== null && downNodesSummary.isAtRest) {
-    const start: SuggestedLabAction = { do: 'start-all', title: words.row.start };
+    const startAction: SuggestedLabAction = { do: 'start-all', title: words.row.start };
     return {
       ...base,
       mark: 'stopped',
       group: 'stopped',
       headline: words.row.stopped,
       note: words.row.allStopped,
-      help: start,
+      help: startAction,
     };
   }
   // Some nodes are down: the row's headline names them, and the text of the verdict moves to the note.
   if (downNodesSummary !== null) {
     const areAllUnreachable = lab.nodes.every(({ state }) => state === 'unreachable');
-    const noteWithoutQuorum = areAllUnreachable ? words.row.mayRun : words.row.others(runningCount, total);
-    // The pattern adds a full stop, unless the text ends in an ellipsis.
-    const note = isQuorumKnown ? verdict.text.replace(/(?<!…)$/, '.') : noteWithoutQuorum;
+    const noteWithoutQuorum = areAllUnreachable ? words.row.mayRun : words.row.others(runningCount, lab.nodes.length);
+    const verdictSentence = verdict.text.endsWith('…') ? verdict.text : `${verdict.text}.`;
+    const note = isQuorumKnown ? verdictSentence : noteWithoutQuorum;
     const isFine = isQuorumKnown && verdict.mark === 'ok';
     return {
       ...base,
@@ -165,10 +187,10 @@ function selectContent(lab: LabSummary, facts: LabRowFacts): LabRowContent {
       isObserved: isQuorumKnown,
       headline: downNodesSummary.headline,
       note,
-      help,
+      help: suggestedAction,
     };
   }
-  if (severity === 'warn' && remedy?.do === 'finish') return { ...base, ...incompleteContent(lab) };
+  if (severity === 'warn' && remedy?.do === 'finish') return { ...base, ...buildIncompleteContent(lab) };
   // The nodes run, but have not formed a cluster.
   if (databases.length > 0 && databases.every(hasNoReplicas))
     return { ...base, mark: 'todo', group: 'running', headline: verdict.text };
@@ -183,7 +205,7 @@ function selectContent(lab: LabSummary, facts: LabRowFacts): LabRowContent {
     return { ...unobservedRow, note: isWatched ? '' : words.row.neverChecked };
   }
   if (!isQuorumKnown) return { ...unobservedRow, note: isWatched ? words.row.noResponseYet : words.row.noResponse };
-  if (severity === 'warn') return { ...observedRow, ...needsAttention, help };
+  if (severity === 'warn') return { ...observedRow, ...needsAttention, help: suggestedAction };
   // The verdict is still waiting for responses, but they will not arrive while the lab is not watched.
   if (verdict.mark === 'run' && !isWatched) return { ...unobservedRow, note: words.row.noResponse };
   return { ...observedRow, mark: verdict.mark, group: 'running' };
@@ -191,14 +213,14 @@ function selectContent(lab: LabSummary, facts: LabRowFacts): LabRowContent {
 
 /**
  * Formats the counts beside the heading of "Your labs", e.g. `2 running, 1 needs attention`.
- * @param restoring returns the snapshot to which a lab is only partly restored
+ * @param findPartialRestore returns the snapshot to which a lab is only partly restored
  */
 export function formatLabCounts(
   labs: readonly LabSummary[],
   runs: readonly RunView[],
-  restoring: (lab: string) => string | undefined,
+  findPartialRestore: (lab: string) => string | undefined,
 ): string {
-  const groups = labs.map((lab) => buildLastKnownLabRow(lab, runs, restoring(lab.name)).group);
+  const groups = labs.map((lab) => buildLastKnownLabRow(lab, runs, findPartialRestore(lab.name)).group);
   const countFormatters: readonly (readonly [LabGroup, (number: number) => string])[] = [
     ['running', words.home.running],
     ['changing', words.home.changing],
@@ -216,7 +238,7 @@ export function formatLabCounts(
 const needsAttention = { mark: 'warn', group: 'needs attention', tone: 'warn' } as const;
 
 /** Returns the row of a lab whose deploy or other change did not finish. */
-function incompleteContent({ warnings: [warning] }: LabSummary): Omit<LabRowContent, 'nodes' | 'isObserved'> {
+function buildIncompleteContent({ warnings: [warning] }: LabSummary): Omit<LabRowContent, 'nodes' | 'isObserved'> {
   return {
     ...needsAttention,
     headline: words.row.incomplete,
@@ -226,25 +248,36 @@ function incompleteContent({ warnings: [warning] }: LabSummary): Omit<LabRowCont
 }
 
 /** Returns the row of a lab that a run is changing, or whose run has failed and waits for the user. */
-function runContent(run: RunView): Pick<LabRowContent, 'mark' | 'group' | 'tone' | 'headline' | 'note' | 'help'> {
+function buildRunContent(run: RunView): Pick<LabRowContent, 'mark' | 'group' | 'tone' | 'headline' | 'note' | 'help'> {
   const { at: stepNumber, all: stepCount } = getRunProgress(run);
-  const help: SuggestedLabAction = { do: 'open', title: words.row.show };
+  const suggestedAction: SuggestedLabAction = { do: 'open', title: words.row.show };
   if (run.state === 'failed') {
     const headline = `${words.run.stoppedAt(stepNumber, stepCount)}.`;
-    return { ...needsAttention, mark: 'danger', tone: 'danger', headline, note: run.error?.message ?? '', help };
+    return {
+      ...needsAttention,
+      mark: 'danger',
+      tone: 'danger',
+      headline,
+      note: run.error?.message ?? '',
+      help: suggestedAction,
+    };
   }
   const note = run.steps[stepNumber - 1]?.title ?? '';
-  return { mark: 'run', group: 'changing', tone: 'plain', headline: words.row.step(stepNumber, stepCount), note, help };
+  return {
+    mark: 'run',
+    group: 'changing',
+    tone: 'plain',
+    headline: words.row.step(stepNumber, stepCount),
+    note,
+    help: suggestedAction,
+  };
 }
 
-/**
- * Describes the worst state that any node is in. `isAtRest` means stopped or never started. Returns null if all nodes
- * are running and connected.
- */
+/** Describes the nodes that are in the worst state. Returns null if all nodes are running and connected. */
 function describeDownNodes(lab: LabSummary): { headline: string; isAtRest: boolean } | null {
   const worstFirst = ['unreachable', 'gone', 'stopped', 'created', 'paused'] as const;
   const state = worstFirst.find((candidate) => lab.nodes.some((node) => node.state === candidate));
-  // If all nodes are running, `state` is undefined, and the disconnected nodes are named instead.
+  // If all nodes are running, name the disconnected ones instead.
   const names = lab.nodes
     .filter((node) => (state === undefined ? node.cut : node.state === state))
     .map(({ name }) => name);

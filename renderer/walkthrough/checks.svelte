@@ -17,17 +17,18 @@
   const text = words.walkthrough;
   const marks = { done: 'ok', open: 'todo', unknown: 'warn' } as const;
 
-  const views = $derived(walkthrough.view?.checks ?? {});
-  const doneCount = $derived(checks.filter(({ id }) => views[id]?.state === 'done').length);
+  const resultByCheckId = $derived(walkthrough.view?.checks ?? {});
+  const doneCount = $derived(checks.filter(({ id }) => resultByCheckId[id]?.state === 'done').length);
 </script>
 
 <section aria-label={text.checks}>
   <h3>{text.checks}</h3>
   <ul>
     {#each checks as check (check.id)}
-      {@const view = views[check.id]}
+      {@const view = resultByCheckId[check.id]}
+      {@const isBeingEvaluated = view?.state === 'unknown' && view.message === ''}
       <li data-state={view?.state ?? 'asking'}>
-        {#if view === undefined || (view.state === 'unknown' && view.message === '')}
+        {#if view === undefined || isBeingEvaluated}
           <Mark kind="run" size={20} name={text.asking} />
         {:else}
           <Mark kind={marks[view.state]} size={20} name={text.check[view.state]} />

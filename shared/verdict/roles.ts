@@ -20,14 +20,14 @@ export interface LabWithRoles {
 export interface RoleContext {
   /** Id of the database that a role refers to unless it names another, e.g. the one that a drill writes to. */
   readonly database?: string | undefined;
-  /** Nodes that are already taken, so that `follower` resolves to another one. */
+  /** Nodes that other arguments already refer to, so that `follower` resolves to a different node. */
   readonly exceptNodes?: readonly string[];
   /**
    * The sides of a partition: groups of nodes that reach each other. `follower` resolves to a node of the first side
    * that has a follower, even if the leader is on another side.
    */
   readonly sides?: readonly (readonly string[])[];
-  /** The node that counts as the leader during a split brain, if it is one of the leaders. */
+  /** The node that `leader` resolves to during a split brain, provided that it is one of the leaders. */
   readonly inSplit?: string | null;
   /** The input field that errors name. Default: `node`. */
   readonly field?: string;
@@ -47,14 +47,14 @@ export interface ResolvedNode {
  * `model/role-words.ts` defines the roles.
  * - The leader is the one node that accepts writes. In a leaderless database, it is the first running, connected voter
  *   that is not in `exceptNodes`.
- * - A follower is connected and replicates; see {@link listRankedFollowers}. Failing that, see
- *   {@link listFallbackFollowers}.
+ * - A follower is a connected node that replicates. If there is none, it is a connected replica that is not known to
+ *   replicate.
  * - The gateway is a node that has claimed one of OVN's gateway ports.
- * @throws LabError 'input/unknown' for any other word; 'input/invalid' if no node has the role, several lead, or a
+ * @throws LabError 'input/unknown' for any other argument; 'input/invalid' if no node has the role, several lead, or a
  *   challenge hides the roles
  */
-export function resolveNode(lab: LabWithRoles, word: string, context: RoleContext = {}): ResolvedNode {
-  if (lab.nodes.some(({ name }) => name === word)) return { node: word, says: null };
+export function resolveNode(lab: LabWithRoles, nodeOrRole: string, context: RoleContext = {}): ResolvedNode {
+  if (lab.nodes.some(({ name }) => name === nodeOrRole)) return { node: nodeOrRole, says: null };
   if (lab.concealed === true)
     throw new LabError('input/invalid', `A challenge hides the roles in ${lab.name}.`, {
       field: context.field ?? 'node',
@@ -63,16 +63,21 @@ export function resolveNode(lab: LabWithRoles, word: string, context: RoleContex
         'or',
       )}.`,
     });
-  const meaning = parseRoleName(word, lab.databases);
-  if (meaning === undefined) throw createUnknownNodeError(lab, word, context.field);
-  const query = { ...context, lab, word, databases: listDatabasesForRole(lab, word, context.database) };
-  const find = { leader: findLeader, follower: findFollower, gateway: findGateway }[meaning.role];
-  const { node, remark = '' } = find(query);
-  const databaseNames =
-    lab.databases.length > 1 && meaning.role !== 'gateway' ? query.databases.map(({ short }) => short) : [];
+  const parsedRole = parseRoleName(nodeOrRole, lab.databases);
+  if (parsedRole === undefined) throw createUnknownNodeError(lab, nodeOrRole, context.field);
+  const query = {
+    ...context,
+    lab,
+    word: nodeOrRole,
+    databases: listDatabasesForRole(lab, nodeOrRole, context.database),
+  };
+  const findNodeWithRole = { leader: findLeader, follower: findFollower, gateway: findGateway }[parsedRole.role];
+  const { node, remark = '' } = findNodeWithRole(query);
+  const shouldNameDatabases = lab.databases.length > 1 && parsedRole.role !== 'gateway';
+  const databaseNames = shouldNameDatabases ? query.databases.map(({ short }) => short) : [];
   return {
     node,
-    says: `"${word}" is ${node}${databaseNames.length === 0 ? '' : ` (${databaseNames.join(', ')})`}${remark}.`,
+    says: `"${nodeOrRole}" is ${node}${databaseNames.length === 0 ? '' : ` (${databaseNames.join(', ')})`}${remark}.`,
   };
 }
 
@@ -82,55 +87,59 @@ export function resolveNode(lab: LabWithRoles, word: string, context: RoleContex
  */
 export function resolveNodes(
   lab: LabWithRoles,
-  words: readonly string[],
+  nodesOrRoles: readonly string[],
   context: RoleContext = {},
 ): readonly ResolvedNode[] {
   // Node names first, then other roles, then followers.
-  const getResolutionOrder = (word: string) => {
-    if (lab.nodes.some(({ name }) => name === word)) return 0;
-    return parseRoleName(word, lab.databases)?.role === 'follower' ? 2 : 1;
+  const getResolutionOrder = (nodeOrRole: string) => {
+    if (lab.nodes.some(({ name }) => name === nodeOrRole)) return 0;
+    return parseRoleName(nodeOrRole, lab.databases)?.role === 'follower' ? 2 : 1;
   };
   const resolved: ResolvedNode[] = [];
   const takenNodes = [...(context.exceptNodes ?? [])];
-  for (const [index, word] of [...words.entries()].toSorted(
+  const entriesInResolutionOrder = [...nodesOrRoles.entries()].toSorted(
     ([, a], [, b]) => getResolutionOrder(a) - getResolutionOrder(b),
-  )) {
-    const resolvedNode = resolveNode(lab, word, { ...context, exceptNodes: takenNodes });
+  );
+  for (const [index, nodeOrRole] of entriesInResolutionOrder) {
+    const resolvedNode = resolveNode(lab, nodeOrRole, { ...context, exceptNodes: takenNodes });
     resolved[index] = resolvedNode;
     takenNodes.push(resolvedNode.node);
   }
   return resolved;
 }
 
-/** Creates the error for a word that is neither a node nor a role. */
+/** Creates the error for an argument that is neither a node nor a role. */
 export function createUnknownNodeError(
   lab: Pick<LabWithRoles, 'name' | 'nodes'> & { readonly databases: readonly DatabaseWithRoleNames[] },
-  word: string,
+  nodeOrRole: string,
   field = 'node',
 ): LabError {
-  const names = lab.nodes.map(({ name }) => name).join(', ') || 'no nodes';
-  const roles = lab.databases.length === 0 ? '' : ` Its roles are ${listRoleNames(lab.databases).join(', ')}.`;
-  return new LabError('input/unknown', `${lab.name} has no node "${word}".`, {
+  const nodeList = lab.nodes.map(({ name }) => name).join(', ') || 'no nodes';
+  const rolesSentence = lab.databases.length === 0 ? '' : ` Its roles are ${listRoleNames(lab.databases).join(', ')}.`;
+  return new LabError('input/unknown', `${lab.name} has no node "${nodeOrRole}".`, {
     field,
-    fix: `It has ${names}.${roles}`,
+    fix: `It has ${nodeList}.${rolesSentence}`,
   });
 }
 
 /**
- * Returns the databases that a role refers to. The candidates are the databases that the word names, or all if it names
- * none. The result is the candidate with `preferredId`; failing that, the candidates that hold the user's data; failing
- * that, all candidates.
+ * Returns the databases that a role refers to. The candidates are the databases that the role names, as `leader-nb`
+ * does, or all if it names none. The result is the candidate with `preferredId`; failing that, the candidates that hold
+ * the user's data; failing that, all candidates.
  */
 export function listDatabasesForRole(
   { databases }: Pick<LabWithRoles, 'databases'>,
-  word: string,
+  nodeOrRole: string,
   preferredId?: string,
 ): readonly DatabaseView[] {
-  const namedDatabases = parseRoleName(word, databases)?.databases ?? [];
+  const namedDatabases = parseRoleName(nodeOrRole, databases)?.databases ?? [];
   const candidates = namedDatabases.length > 0 ? namedDatabases : databases;
-  const main = listMainDatabases(databases);
-  const choices = [candidates.filter(({ id }) => id === preferredId), candidates.filter((one) => main.includes(one))];
-  return choices.find(({ length }) => length > 0) ?? candidates;
+  const mainDatabases = listMainDatabases(databases);
+  const choicesByPreference = [
+    candidates.filter(({ id }) => id === preferredId),
+    candidates.filter((one) => mainDatabases.includes(one)),
+  ];
+  return choicesByPreference.find(({ length }) => length > 0) ?? candidates;
 }
 
 /** Returns the id of the database that serves its clients on a port, if one does. */
@@ -140,33 +149,33 @@ export const findDatabaseIdByPort = (
 ): string | undefined => databases.find(({ ports }) => ports?.clients === port)?.id;
 
 /**
- * Lists the databases that hold the user's data, or all databases if none does. It leaves out coordinators such as
- * Corosync, whose quorum a failover manager needs in order to promote a replica of another database.
+ * Lists the databases that hold the user's data, or all databases if none does. The others are coordinators such as
+ * Corosync, which only serve a failover manager.
  */
 export function listMainDatabases(databases: readonly DatabaseView[]): readonly DatabaseView[] {
   const isCoordinator = ({ id, traits }: DatabaseView) =>
     traits.manager !== undefined || databases.some((other) => other.id !== id && other.promotionNeeds?.includes(id));
-  const main = databases.filter((one) => !isCoordinator(one));
-  return main.length > 0 ? main : databases;
+  const mainDatabases = databases.filter((one) => !isCoordinator(one));
+  return mainDatabases.length > 0 ? mainDatabases : databases;
 }
 
 /**
  * Lists the nodes that are connected and replicate from the leader of a database. Nodes that can take over come first.
- * Ties go to the node that replicates in more of the lab's databases. The order does not depend on lag, so that two
- * commands in a row resolve to the same node.
+ * Ties go to the node that replicates in more of the lab's databases. Lag is ignored, so that the order stays the same
+ * from one command to the next.
  */
 export function listRankedFollowers(lab: LabWithRoles, database: DatabaseView): readonly string[] {
   const candidates = hasVotes(database) ? getTally(database).voting : listFailoverReadyNodes(database);
   const replicatingByDatabase = lab.databases.map(listReplicatingNodes);
   // Being able to take over outweighs any number of databases.
   const takeoverBonus = replicatingByDatabase.length + 1;
-  const rank = (node: string) =>
+  const getScore = (node: string) =>
     replicatingByDatabase.filter((nodes) => nodes.includes(node)).length +
     (candidates.includes(node) ? takeoverBonus : 0);
   const replicatingNodes = listReplicatingNodes(database);
   return listUsableNodes(lab)
     .filter((node) => replicatingNodes.includes(node))
-    .toSorted((a, b) => rank(b) - rank(a));
+    .toSorted((a, b) => getScore(b) - getScore(a));
 }
 
 /**
@@ -179,7 +188,7 @@ export function findWritingNode(lab: Pick<LabWithRoles, 'nodes'>, database: Data
   return getTally(database).state === 'quorum' && isRunning && secondLeader === undefined ? (node ?? null) : null;
 }
 
-/** A role to resolve: the `word` that the user typed, and the `databases` that the word refers to. */
+/** A role to resolve, with the databases that it refers to. */
 type RoleQuery = RoleContext & {
   readonly lab: LabWithRoles;
   readonly word: string;
@@ -202,12 +211,12 @@ const listUsableNodes = ({ nodes }: Pick<LabWithRoles, 'nodes'>): readonly strin
 function listLeaders(
   lab: Pick<LabWithRoles, 'nodes'>,
   database: DatabaseView,
-  except: readonly string[],
+  exceptNodes: readonly string[],
 ): readonly string[] {
   const { leaders, voting } = getTally(database);
   if (database.traits.leaderless !== true) return leaders;
   return listUsableNodes(lab)
-    .filter((node) => voting.includes(node) && !except.includes(node))
+    .filter((node) => voting.includes(node) && !exceptNodes.includes(node))
     .slice(0, 1);
 }
 
@@ -218,8 +227,8 @@ function findLeader(query: RoleQuery): RoleMatch {
     const leaders = listLeaders(lab, database, exceptNodes);
     if (leaders.length < 2) return leaders[0];
     if (inSplit !== null && leaders.includes(inSplit)) return inSplit;
-    const split = `${database.title} is split: ${formatList(leaders)} each take writes.`;
-    throw createRoleError(query, split, `Name one of them in place of "${query.word}".`);
+    const splitMessage = `${database.title} is split: ${formatList(leaders)} each take writes.`;
+    throw createRoleError(query, splitMessage, `Name one of them in place of "${query.word}".`);
   });
   const [node] = leaderByDatabase;
   if (leaderByDatabase.every((one) => one === undefined)) throw createNoSuchRoleError(query, 'leader');
@@ -241,7 +250,8 @@ function findLeader(query: RoleQuery): RoleMatch {
 function findFollower(query: RoleQuery): RoleMatch {
   const { lab, databases, exceptNodes = [], sides = [listUsableNodes(lab)] } = query;
   const listFollowersOnSide = (side: readonly string[], database: DatabaseView) => {
-    const partitionSide = query.sides === undefined ? undefined : side;
+    const isPartitioned = query.sides !== undefined;
+    const partitionSide = isPartitioned ? side : undefined;
     const followers = [...listRankedFollowers(lab, database), ...listFallbackFollowers(lab, database, partitionSide)];
     return followers.filter((node) => side.includes(node) && !exceptNodes.includes(node));
   };
@@ -253,26 +263,26 @@ function findFollower(query: RoleQuery): RoleMatch {
   }
   if (followersByDatabase.some(({ length }) => length > 0))
     throw createAmbiguousRoleError(query, `No node of ${lab.name} is a follower in all of its databases.`);
-  const isTaken = databases.some((database) => listReplicatingNodes(database).some((one) => exceptNodes.includes(one)));
-  throw createNoSuchRoleError(query, isTaken ? 'other follower' : 'follower');
+  const hasExcludedFollower = databases.some((database) =>
+    listReplicatingNodes(database).some((one) => exceptNodes.includes(one)),
+  );
+  throw createNoSuchRoleError(query, hasExcludedFollower ? 'other follower' : 'follower');
 }
 
 /**
- * Lists the nodes that replicate from the leader. In a database with votes, these are the other voters and the learners
- * (replicas without a vote), and none unless it has a quorum. In a database without votes, they are the standbys.
+ * Lists the nodes that replicate from the leader. In a database without votes, these are the standbys. In a database
+ * with votes, they are the other voters and the learners (replicas without a vote), but only while it has a quorum.
  */
 function listReplicatingNodes(database: DatabaseView): readonly string[] {
   if (!hasVotes(database)) return listReplicatingBackups(database).map(({ node }) => node);
   const { state, leader, voting } = getTally(database);
-  const learners = database.replicas.filter(
-    (one) =>
-      one.kind === 'standby' &&
-      one.answers &&
-      one.cut !== true &&
-      one.connected !== false &&
-      one.impaired === undefined,
+  const isLearner = ({ kind }: Replica) => kind === 'standby';
+  const healthyLearners = database.replicas.filter(
+    (one) => isLearner(one) && one.answers && one.cut !== true && one.connected !== false && one.impaired === undefined,
   );
-  const linkedLearners = learners.filter((one) => leader !== null && !isCutFrom(one, leader)).map(({ node }) => node);
+  const linkedLearners = healthyLearners
+    .filter((one) => leader !== null && !isCutFrom(one, leader))
+    .map(({ node }) => node);
   return state === 'quorum' ? [...voting.filter((node) => node !== leader), ...linkedLearners] : [];
 }
 
@@ -298,8 +308,11 @@ function listFallbackFollowers(
   const isFollowable = (leader: string) =>
     (side ?? listUsableNodes(lab)).includes(leader) && followerReplicas.some((one) => !isCutFrom(one, leader));
   const hasLeader = database.traits.leaderless === true ? state === 'quorum' : leaders.some(isFollowable);
-  const isNotKnownToReplicate = (one: Replica) =>
-    !hasLeader || (hasVotes(database) ? state !== 'quorum' : getReplicationStatus(one, database)?.state === 'unknown');
+  const isNotKnownToReplicate = (one: Replica) => {
+    if (!hasLeader) return true;
+    if (hasVotes(database)) return state !== 'quorum';
+    return getReplicationStatus(one, database)?.state === 'unknown';
+  };
   return followerReplicas
     .filter(isNotKnownToReplicate)
     .toSorted((a, b) => (a.cutFrom?.length ?? 0) - (b.cutFrom?.length ?? 0))
@@ -334,6 +347,10 @@ function createNoSuchRoleError(query: RoleQuery, role: string): LabError {
 }
 
 function createAmbiguousRoleError(query: RoleQuery, message: string): LabError {
-  const words = query.databases.map((one) => `\`${qualifyRoleName(one, query.word)}\``);
-  return createRoleError(query, message, `Choose the database with ${words.join(' or ')}, or name a node.`);
+  const qualifiedRoleNames = query.databases.map((one) => `\`${qualifyRoleName(one, query.word)}\``);
+  return createRoleError(
+    query,
+    message,
+    `Choose the database with ${qualifiedRoleNames.join(' or ')}, or name a node.`,
+  );
 }

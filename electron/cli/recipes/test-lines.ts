@@ -6,13 +6,13 @@ const resultSymbols = { passed: '✓', warning: '!', failed: '✗', skipped: '�
 
 const needsAttention = ({ result }: CaseCheck) => result === 'failed' || result === 'warning';
 
-const formatCheckName = ({ result, what }: CaseCheck): string => `  ${resultSymbols[result]} ${what}`;
+const formatCheckName = ({ result, what: name }: CaseCheck): string => `  ${resultSymbols[result]} ${name}`;
 
 /**
- * Whether a check's name needs a line of its own in the table. The name can quote a warning's advice, which can be many
- * commands.
+ * Whether a check's name needs a line of its own in the table. A name can be long, because it may quote the commands
+ * that a warning advises.
  */
-const hasLongName = ({ what }: CaseCheck): boolean => what.length > 60;
+const hasLongName = ({ what: name }: CaseCheck): boolean => name.length > 60;
 
 /**
  * Formats a finished case of `quorate recipe test`: one line, and the details of each check that failed or gave a
@@ -23,8 +23,8 @@ export function formatTestCaseResult({ id, title, result, seconds, checks }: Cas
     `${resultSymbols[result]} ${id}: ${title}  ${seconds.toFixed(0)} s`,
     ...checks
       .filter(needsAttention)
-      .flatMap(({ what, claimed, happened, details = [] }) => [
-        `    ${what}`,
+      .flatMap(({ what: name, claimed, happened, details = [] }) => [
+        `    ${name}`,
         `      claimed:  ${claimed}`,
         `      happened: ${happened}`,
         ...details.map((line) => `      ${line}`),
@@ -35,34 +35,34 @@ export function formatTestCaseResult({ id, title, result, seconds, checks }: Cas
 /**
  * Formats the final report of `quorate recipe test`: a table of all checks, and a summary.
  * @param recipe e.g. `demo (version 3f2a9c81d0e4)`
- * @param isRecorded whether a pass can be recorded, which is the case for recipe folders
+ * @param canRecordPass true for recipe folders, false for built-in recipes
  */
-export function formatRecipeTestReport(recipe: string, report: TestReport, isRecorded = true): readonly string[] {
+export function formatRecipeTestReport(recipe: string, report: TestReport, canRecordPass = true): readonly string[] {
   const casesWithChecks = report.cases.filter(({ checks }) => checks.length > 0);
   const rows = casesWithChecks.flatMap(({ checks }) =>
     checks.map((check) => [hasLongName(check) ? '' : formatCheckName(check), check.claimed, check.happened]),
   );
-  // All checks are formatted as one table, so that their columns align. The table's lines are then taken in order, one
-  // for each check, and put below the heading of the check's case.
+  // All checks are formatted as one table, so that their columns align. Its lines are then grouped under their cases.
   const [heading = '', ...checkLines] = formatTable([['CASE', 'CLAIMED', 'HAPPENED'], ...rows]);
+  const takeNextCheckLine = () => checkLines.splice(0, 1);
   const body = casesWithChecks.flatMap(({ id, title, checks }) => [
     `${id}: ${title}`,
     ...checks.flatMap((check) => {
-      const tableLine = checkLines.splice(0, 1);
+      const tableLine = takeNextCheckLine();
       return hasLongName(check) ? [formatCheckName(check), ...tableLine] : tableLine;
     }),
   ]);
   return [
     ...(casesWithChecks.length === 0 ? [] : ['', heading, ...body, '']),
-    ...formatSummary(recipe, report, isRecorded),
+    ...formatSummary(recipe, report, canRecordPass),
   ];
 }
 
 /** Formats the overall result, the cases that did not pass, and the labs that `--keep` has left. */
 function formatSummary(
   recipe: string,
-  { scope, passed, seconds, cases, kept }: TestReport,
-  isRecorded: boolean,
+  { scope, passed, seconds, cases, kept: keptLabs }: TestReport,
+  canRecordPass: boolean,
 ): readonly string[] {
   const idsWithResult = (expected: CaseResult['result']) =>
     cases.filter(({ result }) => result === expected).map(({ id }) => id);
@@ -70,14 +70,14 @@ function formatSummary(
   const formatCaseCount = (items: readonly unknown[]) => `${items.length} ${plural(items.length, 'case', 'cases')}`;
   const time = seconds < 120 ? `${seconds.toFixed(0)} s` : `${(seconds / 60).toFixed(1)} min`;
   const scopeText = { full: 'the full test', quick: 'the quick test', part: 'this part of the test' }[scope];
-  const verbIfNotPassed = failed.length > 0 ? 'has failed' : 'has not finished';
-  const verb = passed ? 'has passed' : verbIfNotPassed;
+  const outcomeIfNotPassed = failed.length > 0 ? 'has failed' : 'has not finished';
+  const outcomeText = passed ? 'has passed' : outcomeIfNotPassed;
   return [
-    `${recipe} ${verb} ${scopeText}: ${formatCaseCount(cases)}, ${time}.`,
+    `${recipe} ${outcomeText} ${scopeText}: ${formatCaseCount(cases)}, ${time}.`,
     ...(failed.length === 0 ? [] : [`Failed: ${failed.join(', ')}`]),
     ...(warned.length === 0 ? [] : [`Warnings: ${warned.join(', ')}`]),
     ...(notRun.length === 0 ? [] : [`Not run: ${formatCaseCount(notRun)}.`]),
-    ...(isRecorded && passed && scope !== 'full' ? ['Only the full test is recorded as a pass.'] : []),
-    ...kept.map((lab) => `${lab} was kept: \`quorate inspect ${lab}\`. The next test removes it.`),
+    ...(canRecordPass && passed && scope !== 'full' ? ['Only the full test is recorded as a pass.'] : []),
+    ...keptLabs.map((lab) => `${lab} was kept: \`quorate inspect ${lab}\`. The next test removes it.`),
   ];
 }

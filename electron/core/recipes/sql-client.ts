@@ -5,9 +5,9 @@ export interface SqlClient {
   /** The languages of Markdown code fences that this program runs, in addition to `sql`. */
   readonly languages: readonly string[];
   /**
-   * Returns the shell `line` that runs a block, and fails if a statement does. For a block that was copied from a
-   * terminal, `printed` is the output that stood between its prompts.
-   * @param isSaved the output is saved in a variable, so the command prints only the values
+   * Returns the shell command that runs a block, and fails if a statement fails. If the block was copied from a
+   * terminal session, `sampleOutput` is the output between its prompts.
+   * @param printsOnlyValues whether to leave out headings, so that the output can be saved in a variable
    */
-  command(block: string, isSaved: boolean): { readonly line: string; readonly printed: string };
+  command(block: string, printsOnlyValues: boolean): { readonly line: string; readonly printed: string };
 }

@@ -12,8 +12,7 @@ import type { Remedy } from '../../../shared/verdict/remedy.ts';
 import type { OpenChange } from './recovery/open-changes.ts';
 
 /**
- * Lets a conducted run (see {@link ConductedRun}) append steps to itself and execute them. The ids of the steps must be
- * new within the run.
+ * Lets a {@link ConductedRun} add steps to its run and execute them. The ids of the steps must be new within the run.
  */
 export interface StepConductor {
   /** Executes the steps, and stops if the run is cancelled. @throws LabError of the failed step, or 'cancelled' */
@@ -47,10 +46,10 @@ export interface RunPlan {
   readonly steps: readonly Step[];
   /**
    * Plans the remaining steps again from the lab's current state.
-   * @param failed the error that forces the plan to change, e.g. a subnet that is in use; null for a retry by the user
+   * @param cause the error that forces the plan to change, e.g. a subnet that is in use; null for a retry by the user
    * @returns null if the steps stay the same
    */
-  readonly replan: (failed: LabError | null) => Promise<readonly Step[] | null>;
+  readonly replan: (cause: LabError | null) => Promise<readonly Step[] | null>;
   /** What `quorate finish` must do if the run is interrupted. It is stored before the first step. */
   readonly open?: OpenChange;
   /**
@@ -58,8 +57,8 @@ export interface RunPlan {
    */
   readonly getFailureAdvice?: () => Promise<string | null>;
   /**
-   * Returns a second plan with which the run continues after these steps, for work that can only be planned then.
-   * Undoing the second plan does not undo these steps.
+   * Returns a second plan with which the run continues after `steps`, for work that can only be planned then. Undoing
+   * the second plan does not undo `steps`.
    */
   readonly planNext?: () => Promise<RunPlan>;
   /** For a run that decides its steps as it goes. It is used instead of `steps`. */
@@ -84,7 +83,7 @@ export interface RunPlan {
   readonly getExperimentView?: () => ExperimentView;
   /** For a proof: its results so far. */
   readonly getProofView?: () => ProofView;
-  /** For a load: its result, once it has succeeded. */
+  /** For `quorate data load`: its result, once it has succeeded. */
   readonly getLoadResult?: () => LoadResult | null;
   /** Closes the terminals that cannot be used after this run. @returns the number of closed terminals */
   readonly closeTerminals: () => number;

@@ -15,21 +15,21 @@ import { resolveNode } from '../../../shared/verdict/roles.ts';
 export function withChallengeConcealment(handlers: RpcHandlers, challenges: Challenges): RpcHandlers {
   return {
     ...handlers,
-    calls: { ...handlers.calls, ...concealingCalls(handlers.calls, challenges) },
-    topics: { ...handlers.topics, ...concealingTopics(handlers.topics, challenges) },
+    calls: { ...handlers.calls, ...wrapCalls(handlers.calls, challenges) },
+    topics: { ...handlers.topics, ...wrapTopics(handlers.topics, challenges) },
   };
 }
 
-/** Returns the challenge's report: the symptom that the learner is told. Empty if there is none yet. */
-const getChallengeReport = (challenges: Challenges, lab: string): string => challenges.find(lab)?.report ?? '';
+/** Returns the symptom that the learner is told. Empty if there is none yet. */
+const getChallengeSymptom = (challenges: Challenges, lab: string): string => challenges.find(lab)?.report ?? '';
 
 const concealIfNeeded = (challenges: Challenges, view: LabView): LabView =>
-  challenges.isConcealed(view.name) ? concealLabView(view, getChallengeReport(challenges, view.name)) : view;
+  challenges.isConcealed(view.name) ? concealLabView(view, getChallengeSymptom(challenges, view.name)) : view;
 
 /** Returns replacements for the calls that would reveal a challenge's trouble, or that remove its lab or nodes. */
-function concealingCalls(calls: RpcHandlers['calls'], challenges: Challenges): Partial<RpcHandlers['calls']> {
+function wrapCalls(calls: RpcHandlers['calls'], challenges: Challenges): Partial<RpcHandlers['calls']> {
   type Call<I, O> = (input: I, signal: AbortSignal) => Promise<O>;
-  /** Wraps a call that would show the headline, or mistake the challenge's data for its own test rows. */
+  /** Wraps a call that would show the headline, or whose test writes could be confused with the challenge's data. */
   const refuseWhileConcealed =
     <I extends { readonly lab?: string | undefined }, O>(call: Call<I, O>): Call<I, O> =>
     async (input, signal) => {
@@ -51,14 +51,14 @@ function concealingCalls(calls: RpcHandlers['calls'], challenges: Challenges): P
     'lab.inspect': async (input, signal) => concealIfNeeded(challenges, await calls['lab.inspect'](input, signal)),
     'lab.past': async (input, signal) => {
       const past = await calls['lab.past'](input, signal);
-      return { ...past, view: past.view && concealIfNeeded(challenges, past.view) };
+      return { ...past, view: past.view === null ? null : concealIfNeeded(challenges, past.view) };
     },
     'lab.possibleActions': async (input, signal) => {
       if (!challenges.isConcealed(input.lab)) return calls['lab.possibleActions'](input, signal);
-      const { card } = await calls['lab.recipe']({ lab: input.lab }, signal);
+      const { card: recipe } = await calls['lab.recipe']({ lab: input.lab }, signal);
       // Offer all actions, since which of them are possible would reveal the lab's state.
       const scope = input.node === undefined ? 'lab' : 'node';
-      return card?.actions.filter(({ on }) => on === scope).map(({ id }) => id) ?? [];
+      return recipe?.actions.filter(({ on }) => on === scope).map(({ id }) => id) ?? [];
     },
     // Resolve a role such as `leader` against the concealed view, so that the result does not reveal the roles.
     'node.resolve': async (input, signal) => {
@@ -84,15 +84,15 @@ function concealingCalls(calls: RpcHandlers['calls'], challenges: Challenges): P
     'member.replace': afterStoringCommands(calls['member.replace']),
     'snapshot.restore': afterStoringCommands(calls['snapshot.restore']),
     'lab.destroy': afterStoringCommands(async (input, signal) => {
-      const started = await calls['lab.destroy'](input, signal);
+      const startedRun = await calls['lab.destroy'](input, signal);
       await challenges.leaveOrReport(input.lab);
-      return started;
+      return startedRun;
     }),
     'lab.deploy': async (input, signal) => {
-      const started = await calls['lab.deploy'](input, signal);
+      const startedRun = await calls['lab.deploy'](input, signal);
       // Forget the challenge of an earlier lab with this name, which was removed without Quorate.
-      await challenges.leaveOrReport(started.lab);
-      return started;
+      await challenges.leaveOrReport(startedRun.lab);
+      return startedRun;
     },
   };
 }
@@ -101,20 +101,20 @@ function concealingCalls(calls: RpcHandlers['calls'], challenges: Challenges): P
  * Returns replacements for the topics that would reveal a trouble. Views are stripped, and events and history are
  * empty.
  */
-function concealingTopics(topics: RpcHandlers['topics'], challenges: Challenges): Partial<RpcHandlers['topics']> {
+function wrapTopics(topics: RpcHandlers['topics'], challenges: Challenges): Partial<RpcHandlers['topics']> {
   /** Subscribes again whenever the lab becomes concealed or is revealed. */
   const resubscribeOnChange = (lab: string, subscribe: (isConcealed: boolean) => () => void) => {
     let isConcealed = challenges.isConcealed(lab);
-    let stop = subscribe(isConcealed);
-    const unwatch = challenges.onChange(() => {
+    let unsubscribe = subscribe(isConcealed);
+    const stopWatchingChallenges = challenges.onChange(() => {
       if (challenges.isConcealed(lab) === isConcealed) return;
       isConcealed = !isConcealed;
-      stop();
-      stop = subscribe(isConcealed);
+      unsubscribe();
+      unsubscribe = subscribe(isConcealed);
     });
     return () => {
-      unwatch();
-      stop();
+      stopWatchingChallenges();
+      unsubscribe();
     };
   };
   /** Stands in for a subscription: sends one value, and returns an unsubscribe function that does nothing. */
@@ -123,7 +123,7 @@ function concealingTopics(topics: RpcHandlers['topics'], challenges: Challenges)
     return () => undefined;
   };
   const concealSummaryIfNeeded = (lab: LabSummary) =>
-    challenges.isConcealed(lab.name) ? concealLabSummary(lab, getChallengeReport(challenges, lab.name)) : lab;
+    challenges.isConcealed(lab.name) ? concealLabSummary(lab, getChallengeSymptom(challenges, lab.name)) : lab;
   // An action that runs while a challenge starts is part of staging its trouble.
   const isStagingRun = ({ lab, kind }: RunView) => kind === 'action' && challenges.find(lab)?.state === 'starting';
   return {
@@ -139,7 +139,7 @@ function concealingTopics(topics: RpcHandlers['topics'], challenges: Challenges)
         pushLabs();
       };
       const unsubscribers = [topics.labs(input, onLabs, end), challenges.onChange(pushLabs)];
-      return () => unsubscribers.forEach((stop) => stop());
+      return () => unsubscribers.forEach((unsubscribe) => unsubscribe());
     },
     events: (input, push, end) =>
       resubscribeOnChange(input.lab, (isConcealed) =>

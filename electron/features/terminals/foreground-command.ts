@@ -4,12 +4,16 @@ import type { Engine } from '../../engines/engine.ts';
 export const terminalVariable = 'QUORATE_TERMINAL';
 
 /**
- * Prints the command line of the foreground process group, unless that is the shell itself.
- * It finds the shell by its environment variable (`$1`). It then loads the fields of /proc/PID/stat after the name (see
- * proc(5)): `$4` is the process group, `$5` the session, and `$7` the terminal's foreground group. Child processes
- * inherit the variable, so only the session leader counts as the shell.
+ * Prints the command line of the terminal's foreground process group, or nothing if the shell itself is in the
+ * foreground.
+ * `$1` is the `NAME=VALUE` that marks the shell's environment. Child processes inherit it, so only the session leader
+ * counts as the shell.
+ * `set --` loads the fields of /proc/PID/stat that follow the process name (see proc(5)):
+ * - `$4`: the process group
+ * - `$5`: the session, which equals the PID in a session leader
+ * - `$7`: the terminal's foreground process group
  */
-const script = `
+const printForegroundCommandScript = `
 for environ in /proc/[0-9]*/environ; do
   grep -qsazx "$1" "$environ" || continue
   process=\${environ%/environ}
@@ -25,7 +29,7 @@ export async function getForegroundCommand(
   nodeId: string,
   terminalId: string,
 ): Promise<string> {
-  const command = ['sh', '-c', script, 'sh', `${terminalVariable}=${terminalId}`];
-  const { stdout } = await engine.exec(nodeId, command, { timeout: 3000 });
+  const argv = ['sh', '-c', printForegroundCommandScript, 'sh', `${terminalVariable}=${terminalId}`];
+  const { stdout } = await engine.exec(nodeId, argv, { timeout: 3000 });
   return stdout.trim();
 }

@@ -2,13 +2,13 @@ import { WebSocket } from 'ws';
 import type { Transport } from '../../../shared/rpc/transport.ts';
 
 /**
- * Creates an RPC transport over an open WebSocket of `ws`. An error of the socket becomes the reason of its close, e.g.
- * `Max payload size exceeded`.
+ * Creates an RPC transport over an open WebSocket of the package `ws`. After a socket error, the close listener gets
+ * that error's message, e.g. `Max payload size exceeded`.
  */
 export function createWebSocketTransport(socket: WebSocket): Transport {
-  let reason = '';
+  let socketErrorMessage = '';
   socket.on('error', (error) => {
-    reason = error.message;
+    socketErrorMessage = error.message;
   });
   return {
     send: (frame) => {
@@ -22,7 +22,9 @@ export function createWebSocketTransport(socket: WebSocket): Transport {
       });
     },
     onClose: (listener) => {
-      socket.on('close', (_code, text) => listener(reason === '' ? text.toString('utf8') : reason));
+      socket.on('close', (_code, closeReason) =>
+        listener(socketErrorMessage === '' ? closeReason.toString('utf8') : socketErrorMessage),
+      );
     },
     close: () => socket.close(),
     buffered: () => socket.bufferedAmount,

@@ -6,19 +6,19 @@
 
   /** The numbers of logical routers, switches and ports that the Network view shows. */
   interface Props {
-    shown: IndexedNetwork;
+    network: IndexedNetwork;
   }
-  let { shown }: Props = $props();
+  let { network }: Props = $props();
 
   /** The switch ports to count. Ports that are drawn as a connection to another switch or router are left out. */
-  const ports = $derived(shown.switches.flatMap((one) => one.ports.filter(({ id }) => !shown.peers.has(id))));
-  const portWords = $derived([words.ports(ports.length), summarisePortProblems(ports).text].filter(Boolean).join(', '));
+  const ports = $derived(network.switches.flatMap((one) => one.ports.filter(({ id }) => !network.peers.has(id))));
+  const portsText = $derived([words.ports(ports.length), summarisePortProblems(ports).text].filter(Boolean).join(', '));
 </script>
 
 <p class="counts">
-  <span><KindIcon name="router" />{words.routers(shown.routers.length)}</span>
-  <span><KindIcon name="switch" />{words.switches(shown.switches.length)}</span>
-  <span class="ports"><KindIcon name="port" /><span class="cut">{portWords}</span></span>
+  <span><KindIcon name="router" />{words.routers(network.routers.length)}</span>
+  <span><KindIcon name="switch" />{words.switches(network.switches.length)}</span>
+  <span class="ports"><KindIcon name="port" /><span class="cut">{portsText}</span></span>
 </p>
 
 <style>

@@ -8,27 +8,24 @@
   /** The popup above the flight recorder's cursor that lists the events at that time. */
   interface Props {
     at: number;
-    /** The cursor's position, as a fraction from 0 to 1. */
-    x: number;
+    /** The cursor's position on the timeline, from 0 to 1. */
+    positionFraction: number;
     events: readonly LabEvent[];
   }
-  let { at, x, events }: Props = $props();
+  let { at, positionFraction, events }: Props = $props();
 
   const lab = getLab();
   const words = labWords.recorder;
   const maxEvents = 6;
+  const cursorLeft = $derived(`var(--names) + (100% - var(--names) - var(--zoom)) * ${positionFraction.toFixed(4)}`);
+  const halfPopupWidth = '152px';
 </script>
 
 <!--
-  The popup is centred on the cursor, within the recorder. `--names` and `--zoom` are the widths of the columns beside
-  the timeline.
+  The popup is centred on the cursor, but stays inside the recorder. `--names` and `--zoom` are the widths of the
+  columns to the left and right of the timeline.
 -->
-<div
-  class="under"
-  style="left:clamp(8px, calc(var(--names) + (100% - var(--names) - var(--zoom)) * {x.toFixed(
-    4,
-  )} - 152px), calc(100% - 320px))"
->
+<div class="under" style="left:clamp(8px, calc({cursorLeft} - {halfPopupWidth}), calc(100% - 320px))">
   <b>{formatTimeOfDay(at)}</b>
   {#each events.slice(0, maxEvents) as event, index (index)}
     <span>

@@ -38,6 +38,7 @@ const memberSchema = v.pipe(
 /** The fields are documented in docs/reference/recipe-scripts.md. */
 const statusLineSchema = v.strictObject({
   role: v.picklist(statusRoles, `must be one of ${statusRoles.join(', ')}`),
+  // The product's own term for the role.
   word: v.optional(textSchema(30)),
   version: v.optional(textSchema(40)),
   id: v.optional(idSchema),
@@ -46,8 +47,10 @@ const statusLineSchema = v.strictObject({
   index: v.optional(integerSchemaFrom(-1)),
   leader: v.optional(v.pipe(v.string('must be a string; use `tostring` in jq'), textSchema(200))),
   members: v.optional(v.pipe(v.array(memberSchema, 'must be a list'), v.maxLength(64, 'must have at most 64 entries'))),
+  // The number of votes that make a quorum.
   needed: v.optional(integerSchemaFrom(1)),
   connected: v.optional(booleanSchema),
+  // Why this follower would not be promoted or elected.
   passedOver: v.optional(sentenceSchema),
   needsFollowers: v.optional(integerSchemaFrom(0)),
   needsCandidates: v.optional(integerSchemaFrom(1)),

@@ -8,8 +8,8 @@ export interface AgentKeyPair {
 }
 
 /**
- * Loads the key pair for all machines, generating it on first use. It must stay the same, because saved memory contains
- * the public key.
+ * Loads the key pair for all machines, generating it on first use. The pair must never change, because the saved memory
+ * of a machine contains the public key.
  */
 export async function loadOrCreateAgentKeys(file: string): Promise<AgentKeyPair> {
   const stored = await readMachineJson<AgentKeyPair>(file);
@@ -25,7 +25,7 @@ function generateKeys(): AgentKeyPair {
 }
 
 /**
- * Checks that ssh2 can parse a key pair. It drops the first byte of a public key if that is zero, so it cannot read one
- * in 256 of the keys that it generates.
+ * Whether ssh2 can parse a key pair. When ssh2 generates a pair, it drops a leading zero byte of the public key. It
+ * therefore cannot parse one in 256 of its own pairs.
  */
 const areUsable = (keys: AgentKeyPair): boolean => !(utils.parseKey(keys.private) instanceof Error);

@@ -14,7 +14,7 @@ import { MachinePort } from './switch.ts';
 const balloonDevicePath = '/machine/peripheral/balloon';
 /** The interval between two memory reports. */
 const memoryReportIntervalSeconds = 3;
-/** How often to try reading the first memory report, half a second apart. */
+/** The maximum number of attempts to read the first memory report, half a second apart. */
 const maxReportAttempts = 30;
 
 export interface MachineOptions {
@@ -25,14 +25,14 @@ export interface MachineOptions {
   readonly node: string;
   /** The number of the machine's network interfaces. */
   readonly interfaceCount: number;
-  /** The private key for its SSH agent. */
+  /** The key with which to log in to Quorate's agent in the machine, over SSH. */
   readonly key: string;
 }
 
 /**
- * A running QEMU process with the connections to it: QMP (QEMU's control protocol), the SSH agent, and a port of a
- * software switch per network interface. QEMU keeps running if the owner process exits. The next owner process
- * reconnects to it with `find`.
+ * A running QEMU process with the connections to it: QMP (QEMU's control protocol), SSH to Quorate's agent, and one
+ * virtual switch port for each network interface. QEMU keeps running if the owner process exits, and the next owner
+ * process calls `reconnect`.
  */
 export class QemuMachine {
   private constructor(
@@ -49,7 +49,6 @@ export class QemuMachine {
   static async start(options: MachineOptions, qemuArgs: readonly string[]): Promise<QemuMachine> {
     const { folder } = options;
     const logPath = join(folder, 'qemu.log');
-    // Store QEMU's arguments next to the node's other files.
     await writeMachineJson(join(folder, 'words.json'), qemuArgs);
     const log = await open(logPath, 'w');
     try {
@@ -75,7 +74,10 @@ export class QemuMachine {
     return pid === null ? null : QemuMachine.#connect(options, pid);
   }
 
-  /** Connects to a QEMU process's sockets, waiting for them while it runs, and turns on its memory reports. */
+  /**
+   * Connects to the sockets of a QEMU process, and turns on its memory reports. It waits for each socket for as long as
+   * the process runs.
+   */
   static async #connect({ folder, id, node, interfaceCount, key }: MachineOptions, pid: number): Promise<QemuMachine> {
     const isRunning = async () => (await findMachinePid(id)) !== null;
     const pathTo = (name: string) => join(folder, name);
@@ -92,7 +94,7 @@ export class QemuMachine {
     return new QemuMachine(pid, qmp, new MachineAgent(pathTo(machineFiles.agent), key), ports, id);
   }
 
-  /** Resolves when QEMU has exited. */
+  /** Resolves when QEMU has exited. Once the QMP connection has ended, whatever is left of the process is killed. */
   get ended(): Promise<void> {
     return this.qmp.ended.then(() => killMachine(this.id));
   }

@@ -16,7 +16,7 @@ export interface CheckResult {
   readonly message: string;
 }
 
-const done: CheckResult = { state: 'done', message: '' };
+const doneResult: CheckResult = { state: 'done', message: '' };
 
 /**
  * Evaluates a check's condition, such as `members.node-2.status = ONLINE`, against a view of the lab. The result is
@@ -24,7 +24,7 @@ const done: CheckResult = { state: 'done', message: '' };
  * value does not respond.
  */
 export function evaluateViewCondition(condition: ViewCondition, view: LabView): CheckResult {
-  const { path, compare, not } = condition;
+  const { path, compare, not: isNegated } = condition;
   const unknownReason = view.observed
     ? findUnresponsiveSource(path[0]?.name ?? '', view)
     : 'The lab is not being observed.';
@@ -32,13 +32,14 @@ export function evaluateViewCondition(condition: ViewCondition, view: LabView): 
   const facts = getLabFacts(view);
   const lookup = lookUpViewPath(facts, path);
   if (lookup.kind === 'silent') return { state: 'unknown', message: describeUnresponsiveSource(lookup) };
-  if (lookup.kind === 'missing') return not ? done : { state: 'open', message: describeMissingItem(lookup, facts) };
+  if (lookup.kind === 'missing')
+    return isNegated ? doneResult : { state: 'open', message: describeMissingItem(lookup, facts) };
   const isMet = (fieldValue: ViewValue) => {
     if (compare !== null) return satisfiesComparison(fieldValue.value, compare.operator, compare.value);
-    return not ? !exists(fieldValue) : exists(fieldValue);
+    return isNegated ? !exists(fieldValue) : exists(fieldValue);
   };
   const [firstUnmet, ...otherUnmet] = lookup.values.filter((fieldValue) => !isMet(fieldValue));
-  if (firstUnmet === undefined) return done;
+  if (firstUnmet === undefined) return doneResult;
   const othersClause =
     otherUnmet.length === 0 ? '' : `, and ${otherUnmet.length} more ${plural(otherUnmet.length, 'is', 'are')} not done`;
   return { state: 'open', message: toCheckSentence(`${describeUnmetValue(firstUnmet, condition)}${othersClause}`) };
@@ -50,12 +51,12 @@ export function evaluateViewCondition(condition: ViewCondition, view: LabView): 
  * @param output stdout and stderr, with secrets masked
  */
 export function evaluateCommandResult(node: string, exitCode: number | null, output: string): CheckResult {
-  if (exitCode === 0) return done;
+  if (exitCode === 0) return doneResult;
   const lastLine = output.trim().split('\n').at(-1)?.trim() ?? '';
   return { state: 'open', message: lastLine === '' ? `Not yet, according to ${node}.` : lastLine };
 }
 
-/** Whether a field counts as present. A list must have an item that passes its filters (`kept`). */
+/** Whether a field counts as present. A list must have an item that passes the filters of the path. */
 const exists = ({ value, list }: ViewValue): boolean =>
   list === undefined ? value !== null && value !== false : list.kept.length > 0;
 
@@ -82,25 +83,27 @@ function satisfiesComparison(value: unknown, operator: ComparisonOperator, expec
 }
 
 /**
- * Returns why a top-level field of the view is unknown because its sources do not respond, or null if it is known. The
- * nodes only depend on the engine, and the verdict itself says what it does not know.
+ * Returns why a top-level field of the view is unknown because its sources do not respond, or null if it is known.
+ * `nodes` only needs the engine to respond. `verdict` is always known, because it states any uncertainty itself.
  */
 function findUnresponsiveSource(rootField: string, { nodes, logical, entities }: LabView): string | null {
   if (rootField === 'verdict') return null;
   if (rootField === 'nodes')
     return nodes.some(({ state }) => state === 'unreachable') ? 'The engine of this lab does not respond.' : null;
-  const running = nodes.filter(({ state }) => state === 'running');
-  const pendingNode = running.find(({ answers }) => answers.asking === true);
+  const runningNodes = nodes.filter(({ state }) => state === 'running');
+  const pendingNode = runningNodes.find(({ answers: observation }) => observation.asking === true);
   if (pendingNode !== undefined) return `${pendingNode.name} has not responded yet.`;
-  // A lab in which no node has ever responded counts as known, because nothing listens on a MicroOVN node before there
-  // is a cluster.
-  const isUnformed = nodes.every(({ state, answers }) => state === 'running' && answers.observedAt === null);
+  // If no node has ever responded, the lab is taken to be unformed rather than unknown: nothing listens on a MicroOVN
+  // node before there is a cluster.
+  const isUnformed = nodes.every(
+    ({ state, answers: observation }) => state === 'running' && observation.observedAt === null,
+  );
   if (isUnformed) return null;
-  if (!running.some(({ answers }) => answers.answers)) return 'No node responds.';
-  const sources: Readonly<Record<string, readonly (Observed | null)[]>> = {
+  if (!runningNodes.some(({ answers: observation }) => observation.answers)) return 'No node responds.';
+  const sourcesByField: Readonly<Record<string, readonly (Observed | null)[]>> = {
     logical: [logical.nb, logical.sb],
     entities: [entities],
   };
-  const unresponsive = sources[rootField]?.find((source) => source !== null && !source.answers);
+  const unresponsive = sourcesByField[rootField]?.find((source) => source !== null && !source.answers);
   return unresponsive ? `${unresponsive.source} does not respond.` : null;
 }

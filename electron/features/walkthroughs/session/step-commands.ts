@@ -20,17 +20,16 @@ interface StepPosition {
 }
 
 /**
- * Tracks the commands of a walkthrough in its lab, whether the learner types them or Quorate runs them. `states` has
- * their outcomes. `shell` runs them, and holds the saved values: outputs that commands with `save=NAME` have stored for
- * later commands. `#watch` recognises the commands that the learner types.
+ * Tracks the commands of a walkthrough in its lab, whether the learner types them or Quorate runs them. A command with
+ * `save=NAME` stores its output as a *saved value*, which later commands use as `$NAME`.
  */
 export class StepCommands {
   readonly shell: LabShell;
   readonly states: CommandStates;
-  readonly #watch: TerminalWatch;
-  readonly #unwatch: () => void;
+  readonly #typedCommandWatch: TerminalWatch;
+  readonly #unwatchTerminals: () => void;
 
-  /** Watches the lab's terminals until it is closed, even while no page shows the walkthrough. */
+  /** Watches the lab's terminals until `close` is called, even while no page shows the walkthrough. */
   constructor(
     private readonly lab: string,
     private readonly deps: StepCommandsDeps,
@@ -39,12 +38,14 @@ export class StepCommands {
   ) {
     this.shell = new LabShell(lab, deps, () => void this.shareVariables());
     this.states = new CommandStates(onChange);
-    // Only recognise typed commands whose saved values are known. Without those values, a command would fail for
-    // another reason than its step describes, or succeed without doing anything.
-    this.#watch = new TerminalWatch(this.shell, this.states, () =>
+    // A typed command is only recognised once its saved values are known. Without them, it would fail for the wrong
+    // reason, or succeed without doing anything.
+    this.#typedCommandWatch = new TerminalWatch(this.shell, this.states, () =>
       this.current.filter((command) => !this.#hasUnknownValues(command)),
     );
-    this.#unwatch = deps.terminals.watch(lab, (typed) => this.#watch.onCommandStarted(typed));
+    this.#unwatchTerminals = deps.terminals.watch(lab, (typedCommand) =>
+      this.#typedCommandWatch.onCommandStarted(typedCommand),
+    );
     void this.shareVariables();
   }
 
@@ -74,7 +75,7 @@ export class StepCommands {
     };
   }
 
-  /** @throws LabError 'input/invalid' if the command uses a saved output that is not known yet */
+  /** @throws LabError 'input/invalid' if the command uses a saved value that is not known yet */
   assertValuesKnown(command: CommandBlock): void {
     const value = this.#listSavedValues(command).find(({ shown }) => shown === null);
     if (value === undefined) return;
@@ -101,17 +102,19 @@ export class StepCommands {
     options: LabShellRunOptions = {},
   ): Promise<WalkthroughCommandResult> {
     const { terminal = null } = options;
+    const isInTerminal = terminal !== null;
     const markStopped = this.states.begin(command);
     try {
-      if (terminal !== null) await this.shareVariables();
+      if (isInTerminal) await this.shareVariables();
       const result = await this.shell.run(command, signal, options);
-      this.states.end(command, result, terminal !== null);
+      this.states.end(command, result, isInTerminal);
       return result;
     } catch (thrown) {
       const { code, message: why } = toWireError(thrown);
       const result = { line: command.text, succeeded: false, exitCode: null, output: '', why };
       // The command did not run, so this counts as a failure even if it is expected to fail.
-      if (code !== 'cancelled') this.states.end({ ...command, fails: false }, result, /* isInTerminal */ false);
+      const commandExpectedToSucceed = { ...command, fails: false };
+      if (code !== 'cancelled') this.states.end(commandExpectedToSucceed, result, /* isInTerminal */ false);
       throw thrown;
     } finally {
       markStopped();
@@ -122,32 +125,30 @@ export class StepCommands {
    * Forgets the outcomes of the commands of this step and later ones, because the lab has been restored to the state
    * before them.
    */
-  forgetFrom(step: number): void {
-    const later = this.getPosition().steps.slice(step);
-    this.states.forget(later.flatMap(({ blocks }) => listCommandBlocks(blocks)));
-    this.#watch.clear();
+  forgetFrom(stepIndex: number): void {
+    const laterSteps = this.getPosition().steps.slice(stepIndex);
+    this.states.forget(laterSteps.flatMap(({ blocks }) => listCommandBlocks(blocks)));
+    this.#typedCommandWatch.clear();
   }
 
   close(): void {
-    this.#unwatch();
+    this.#unwatchTerminals();
   }
 
   #hasUnknownValues(command: CommandBlock): boolean {
     return this.#listSavedValues(command).some(({ shown }) => shown === null);
   }
 
-  /**
-   * Lists the saved outputs that a command uses, each with the latest step up to the current one that saves it. `shown`
-   * is the masked value, or null while it is unknown.
-   */
+  /** Lists the saved values that a command uses, each with the latest step up to the current one that saves it. */
   #listSavedValues({ text }: CommandBlock): readonly SavedValue[] {
     const { steps, stepIndex } = this.getPosition();
     const { saved } = this.shell;
     return [...listShellVariables(text)].flatMap((name) => {
-      const doesStepSave = steps.map(({ blocks }) => listCommandBlocks(blocks).some(({ save }) => save === name));
-      const step = doesStepSave.lastIndexOf(true, stepIndex);
+      const savesValue = ({ blocks }: WalkthroughStep) => listCommandBlocks(blocks).some(({ save }) => save === name);
+      const savingStepIndex = steps.map(savesValue).lastIndexOf(true, stepIndex);
+      if (savingStepIndex === -1) return [];
       const value = saved.get(name);
-      return step === -1 ? [] : [{ name, step, shown: value === undefined ? null : this.shell.mask(value) }];
+      return [{ name, step: savingStepIndex, shown: value === undefined ? null : this.shell.mask(value) }];
     });
   }
 }

@@ -26,9 +26,9 @@ interface ResourceKind {
   readonly noun: 'storage pool' | 'network';
   readonly group: string;
   readonly subcommand: 'storage' | 'network';
-  /** The ID of the action that creates the resource. The IDs of the other actions are derived from it. */
+  /** The ids of the other actions are derived from this one. */
   readonly id: string;
-  /** The default name, which is not in use in a new lab. */
+  /** A name that is not in use in a new lab. */
   readonly name: string;
   /** The action's parameters other than the name. */
   readonly parameters: readonly Parameter[];
@@ -37,17 +37,17 @@ interface ResourceKind {
    * definitions and in the final command.
    * @throws LabError 'input/invalid' if the lab does not support the chosen type
    */
-  readonly getTypeArgs: (lab: Pick<ActionRequest, 'settings' | 'request'>) => readonly string[];
+  readonly getTypeArgs: (actionRequest: Pick<ActionRequest, 'settings' | 'request'>) => readonly string[];
   /**
-   * The settings that can differ between members, as a map from the action's key to the product's key. They are only
-   * allowed in the definitions.
+   * Maps each parameter that can differ between members to LXD's config key. LXD only allows these keys in the
+   * definitions.
    */
   readonly memberConfig: Readonly<Record<string, string>>;
-  /** The settings that are the same for all members. They are only allowed in the final command. */
+  /** The `key=value` arguments that apply to all members. LXD only allows them in the final command. */
   readonly config: readonly string[];
 }
 
-const pool: ResourceKind = {
+const poolKind: ResourceKind = {
   noun: 'storage pool',
   group: 'Storage',
   subcommand: 'storage',
@@ -65,22 +65,22 @@ const pool: ResourceKind = {
         { value: 'btrfs', title: 'btrfs' },
       ],
     },
-    perMemberText('source', 'A folder or device of the node. Leave it empty for a new one.', '/srv/data'),
-    perMemberText('size', 'Only for btrfs.', '1GiB'),
+    declarePerMemberParameter('source', 'A folder or device of the node. Leave it empty for a new one.', '/srv/data'),
+    declarePerMemberParameter('size', 'Only for btrfs.', '1GiB'),
   ],
-  getTypeArgs: poolDriver,
+  getTypeArgs: getPoolTypeArgs,
   memberConfig: { source: 'source', size: 'size' },
   config: [],
 };
 
-const network: ResourceKind = {
+const networkKind: ResourceKind = {
   noun: 'network',
   group: 'Networks',
   subcommand: 'network',
   id: 'network',
   name: 'my-network',
   parameters: [
-    perMemberText(
+    declarePerMemberParameter(
       'externalInterfaces',
       'Interfaces of the node without an address, which become ports of the bridge.',
       'eth2',
@@ -92,14 +92,14 @@ const network: ResourceKind = {
 };
 
 /** Declares a text parameter that can differ between members, see `readPerMemberSetting`. */
-function perMemberText(key: string, help: string, example: string): Parameter {
+function declarePerMemberParameter(key: string, help: string, example: string): Parameter {
   const title = key === 'externalInterfaces' ? 'bridge.external_interfaces' : key;
   const format = `One value for all members, or one for each, e.g. \`node-1=${example} node-2=${example}\`.`;
   return { key, title, help: `${help} ${format}`, type: 'text', default: '', max: 400 };
 }
 
 /** Returns the chosen driver as the only type argument of a pool, after checking that it fits the other settings. */
-function poolDriver({ settings, request }: Pick<ActionRequest, 'settings' | 'request'>): readonly string[] {
+function getPoolTypeArgs({ settings, request }: Pick<ActionRequest, 'settings' | 'request'>): readonly string[] {
   const driver = String(settings['driver'] ?? 'dir');
   if (driver === 'dir' && String(settings['size'] ?? '').trim() !== '')
     throw new LabError('input/invalid', 'A pool with the driver dir has no size of its own.', {
@@ -119,9 +119,10 @@ function poolDriver({ settings, request }: Pick<ActionRequest, 'settings' | 'req
 }
 
 /** Returns the actions that create and delete storage pools. */
-export const poolActions = (dialect: LxdDialect): readonly RecipeAction[] => buildResourceActions(dialect, pool);
+export const poolActions = (dialect: LxdDialect): readonly RecipeAction[] => buildResourceActions(dialect, poolKind);
 /** Returns the actions that create and delete networks. */
-export const networkActions = (dialect: LxdDialect): readonly RecipeAction[] => buildResourceActions(dialect, network);
+export const networkActions = (dialect: LxdDialect): readonly RecipeAction[] =>
+  buildResourceActions(dialect, networkKind);
 
 /**
  * Returns three actions for a kind of resource: to create one, to create one in the wrong order as a lesson, and to
@@ -129,10 +130,10 @@ export const networkActions = (dialect: LxdDialect): readonly RecipeAction[] => 
  */
 function buildResourceActions(dialect: LxdDialect, resource: ResourceKind): readonly RecipeAction[] {
   const { noun, group, id } = resource;
-  const parameters: readonly Parameter[] = [
+  const nameParameters: readonly Parameter[] = [
     { key: 'name', title: 'Name', help: '', type: 'text', default: resource.name, max: 63, required: true },
   ];
-  const sharedInfo = { group, on: 'lab' as const, parameters: [...parameters, ...resource.parameters] };
+  const sharedInfo = { group, on: 'lab' as const, parameters: [...nameParameters, ...resource.parameters] };
   return [
     {
       info: {
@@ -142,7 +143,7 @@ function buildResourceActions(dialect: LxdDialect, resource: ResourceKind): read
         help: `Defines the ${noun} on every member, where it is pending, and then creates it on all of them.`,
       },
       check: checkNameSetting,
-      plan: (lab) => planCreation(dialect, resource, lab, { inWrongOrder: false }),
+      plan: (actionRequest) => planCreation(dialect, resource, actionRequest, { inWrongOrder: false }),
     },
     {
       info: {
@@ -152,21 +153,25 @@ function buildResourceActions(dialect: LxdDialect, resource: ResourceKind): read
         help: `Tries to create the ${noun} before the last member has defined it, and shows the error. Then does it in the right order.`,
       },
       check: checkNameSetting,
-      plan: (lab) => planCreation(dialect, resource, lab, { inWrongOrder: true }),
+      plan: (actionRequest) => planCreation(dialect, resource, actionRequest, { inWrongOrder: true }),
     },
     {
       info: {
         ...sharedInfo,
-        parameters,
+        parameters: nameParameters,
         id: `delete-${id}`,
         title: `Delete a ${noun}`,
         help: `Deletes the ${noun} on all members, even if it is pending. This fails if it is in use.`,
         loses: `The ${noun} on every member.`,
       },
-      plan: (lab) => {
-        requireReachableMembers(lab, listLxdMemberNames(lab), `A ${noun} is deleted on all members`);
-        const commandNode = chooseCommandNode(lab);
-        const name = readNameSetting(lab, 'name');
+      plan: (actionRequest) => {
+        requireReachableMembers(
+          actionRequest,
+          listLxdMemberNames(actionRequest),
+          `A ${noun} is deleted on all members`,
+        );
+        const commandNode = chooseCommandNode(actionRequest);
+        const name = readNameSetting(actionRequest, 'name');
         return [
           commandsStep('delete', `Delete ${name}`, [
             [lxdClientCommand(dialect, commandNode, resource.subcommand, 'delete', name)],
@@ -187,42 +192,40 @@ function buildResourceActions(dialect: LxdDialect, resource: ResourceKind): read
 function planCreation(
   dialect: LxdDialect,
   resource: ResourceKind,
-  lab: ActionRequest,
+  actionRequest: ActionRequest,
   { inWrongOrder }: { readonly inWrongOrder: boolean },
 ): readonly Step[] {
-  const commandNode = chooseCommandNode(lab);
-  const name = readNameSetting(lab, 'name');
-  const members = listLxdMemberNames(lab);
+  const commandNode = chooseCommandNode(actionRequest);
+  const name = readNameSetting(actionRequest, 'name');
+  const members = listLxdMemberNames(actionRequest);
   if (inWrongOrder && members.length < 2)
     throw new LabError('input/invalid', 'With a single member, there is no wrong order.', {
       field: actionField,
       fix: 'Add a node.',
     });
-  requireReachableMembers(lab, members, `A ${resource.noun} is created on all members`);
+  requireReachableMembers(actionRequest, members, `A ${resource.noun} is created on all members`);
   const clientCommand = (...args: string[]): NodeCommand =>
     lxdClientCommand(dialect, commandNode, resource.subcommand, ...args);
-  const typeArgs = resource.getTypeArgs(lab);
+  const typeArgs = resource.getTypeArgs(actionRequest);
   const perMemberSettings = Object.entries(resource.memberConfig).map(
-    ([key, config]) => [config, readPerMemberSetting(lab, key)] as const,
+    ([parameterKey, configKey]) => [configKey, readPerMemberSetting(actionRequest, parameterKey)] as const,
   );
   const getMemberConfigArgs = (member: string) =>
-    perMemberSettings.flatMap(([key, getValue]) => {
+    perMemberSettings.flatMap(([configKey, getValue]) => {
       const value = getValue(member);
-      return value === null ? [] : [`${key}=${value}`];
+      return value === null ? [] : [`${configKey}=${value}`];
     });
   const buildDefineCommand = (member: string) =>
     clientCommand('create', '--target', member, name, ...typeArgs, ...getMemberConfigArgs(member));
   const finalCommand = clientCommand('create', name, ...typeArgs, ...resource.config);
-  const existingResource = findLxdEntity(lab, resource.noun, name);
-  // If an earlier attempt has failed, the resource is pending, and `existingResource.on` lists the nodes that have
-  // defined it. A rollback only deletes the resource if it did not exist before this run.
+  const existingResource = findLxdEntity(actionRequest, resource.noun, name);
+  // A resource is pending if an earlier attempt has defined it on some members, and then failed.
   const isPending = existingResource?.pending === true;
-  const undoOptions =
-    !isPending && checkNameIsFree(lab, resource.noun, name) === true
-      ? withUndoCommands([clientCommand('delete', name)])
-      : {};
+  const isKnownToBeNew = !isPending && checkNameIsFree(actionRequest, resource.noun, name) === true;
+  const undoOptions = isKnownToBeNew ? withUndoCommands([clientCommand('delete', name)]) : {};
+  const existingDefinitions = isPending ? existingResource.on : [];
   const lacksDefinition = (member: string) =>
-    !isPending || !existingResource.on.some(({ node }) => getMemberName(lab.view, node) === member);
+    !existingDefinitions.some(({ node }) => getMemberName(actionRequest.view, node) === member);
   const membersDefinedFirst = (inWrongOrder ? members.slice(0, -1) : members).filter(lacksDefinition);
   const membersDefinedLate = inWrongOrder ? members.slice(-1).filter(lacksDefinition) : [];
   return [
@@ -253,28 +256,29 @@ function planCreation(
  * function that gives the value for a member, or null if it has none.
  * @throws LabError 'input/invalid' with field `settings.KEY`
  */
-function readPerMemberSetting(lab: ActionRequest, key: string): (member: string) => string | null {
-  const entries = String(lab.settings[key] ?? '')
+function readPerMemberSetting(actionRequest: ActionRequest, key: string): (member: string) => string | null {
+  const entries = String(actionRequest.settings[key] ?? '')
     .split(/\s+/)
-    .filter((word) => word !== '');
-  const members = listLxdMemberNames(lab);
-  const matches = entries.map((word) => /^([\w.-]+)=(.+)$/.exec(word));
+    .filter((entry) => entry !== '');
+  const members = listLxdMemberNames(actionRequest);
+  const matches = entries.map((entry) => /^([\w.-]+)=(.+)$/.exec(entry));
   const [firstEntry] = entries;
   const isOneValueForAll = entries.length === 1 && matches[0] === null;
   if (isOneValueForAll) return () => firstEntry ?? null;
-  const values = new Map<string, string>();
+  const valueByMember = new Map<string, string>();
   for (const [index, match] of matches.entries()) {
     const [, member = '', value = ''] = match ?? [];
-    if (!members.includes(member) || values.has(member)) {
+    const isDuplicate = valueByMember.has(member);
+    if (!members.includes(member) || isDuplicate) {
       let message = `There is no member ${member}.`;
       if (match === null) message = `"${entries[index] ?? ''}" does not name a member.`;
-      else if (values.has(member)) message = `There are two values for ${member}.`;
+      else if (isDuplicate) message = `There are two values for ${member}.`;
       throw new LabError('input/invalid', message, {
         field: `settings.${key}`,
         fix: `Give one value for all, or one for each: ${members.map((name) => `${name}=…`).join(' ')}`,
       });
     }
-    values.set(member, value);
+    valueByMember.set(member, value);
   }
-  return (member) => values.get(member) ?? null;
+  return (member) => valueByMember.get(member) ?? null;
 }

@@ -30,9 +30,9 @@ export const microovnOvnDatabases = [
  * Builds `microovn cluster add NAME`, to run on the member `peer`. The token that it prints is captured for
  * {@link buildJoinCommand}.
  */
-export function buildAddMemberCommand(peer: string, node: string): NodeCommand {
+export function buildAddMemberCommand(executingNode: string, node: string): NodeCommand {
   return {
-    node: peer,
+    node: executingNode,
     words: ['microovn', 'cluster', 'add', node],
     capture: { name: getTokenName(node), secret: true },
   };
@@ -49,38 +49,39 @@ const getTokenName = (node: string) => `token:${node}`;
  * Builds a command that deletes the token left by an interrupted run. MicroOVN has no command for this, and refuses a
  * second token for the same name while the first one is valid.
  */
-export function buildRevokeTokenCommand(peer: string, node: string): NodeCommand {
+export function buildRevokeTokenCommand(executingNode: string, node: string): NodeCommand {
   const transaction = [clusterDatabase.name, { op: 'delete', table: 'Token', where: [['name', '==', node]] }];
-  return on(peer, 'ovsdb-client', 'transact', `unix:${clusterDatabase.socket}`, JSON.stringify(transaction));
+  return on(executingNode, 'ovsdb-client', 'transact', `unix:${clusterDatabase.socket}`, JSON.stringify(transaction));
 }
 
 /**
  * Builds a command that sets the MTU of the integration bridge. It creates the bridge first, since nodes with older
  * images may not have it yet.
- * @param demo whether to also add the workload port `vmK` of node-K
  */
 export function buildMicroovnBridgeCommand(
   labNode: OvnNodeAddresses,
   datapath: DatapathType,
-  demo: boolean,
+  addsDemoPort: boolean,
 ): NodeCommand {
-  const bridge = splitArgs(`--may-exist add-br br-int -- set bridge br-int datapath_type=${datapath} fail_mode=secure`);
+  const bridgeArgs = splitArgs(
+    `--may-exist add-br br-int -- set bridge br-int datapath_type=${datapath} fail_mode=secure`,
+  );
   return buildWorkloadMtuCommand(labNode.node, 'microovn.ovs-vsctl', [
-    ...bridge,
-    ...(demo ? buildDemoInterfaceArgs(labNode) : []),
+    ...bridgeArgs,
+    ...(addsDemoPort ? buildDemoInterfaceArgs(labNode) : []),
     '--',
   ]);
 }
 
 /** Builds a command that creates the logical switch ls0 with the ports of these nodes, if they do not exist. */
-export const buildMicroovnSwitchCommand = (peer: string, labNodes: readonly OvnNodeAddresses[]): NodeCommand =>
-  on(peer, 'microovn.ovn-nbctl', '--timeout=20', ...buildDemoSwitchArgs(labNodes));
+export const buildMicroovnSwitchCommand = (executingNode: string, labNodes: readonly OvnNodeAddresses[]): NodeCommand =>
+  on(executingNode, 'microovn.ovn-nbctl', '--timeout=20', ...buildDemoSwitchArgs(labNodes));
 
 const splitArgs = (line: string) => line.split(' ');
 
 /**
- * Builds the `cluster/kick` commands that remove a node's servers from OVN's databases, including old servers that were
- * replaced but are still listed.
+ * Builds the `cluster/kick` commands that remove a node's servers from OVN's databases. A node can have old servers
+ * besides its current one: those that were replaced, but are still listed as members.
  * @param leavesByItself whether the node's current server leaves by itself, so that only the old ones are kicked
  */
 export function buildMicroovnKickCommands(
@@ -102,17 +103,18 @@ export function buildMicroovnKickCommands(
 }
 
 /**
- * Builds the commands that remove replaced servers from MicroOVN's cluster database, whichever node they were on.
- * Removing a member can also take away another member's vote, and a replaced server that still counts would then leave
- * the database without a majority.
+ * Builds the commands that remove the old servers of all nodes from MicroOVN's cluster database. An old server is
+ * listed as a voter, but never votes. If the removal of a member takes away further votes, the database could lose its
+ * majority.
  */
 export function buildKickReplacedCommands(view: LabView): readonly NodeCommand[] {
   const database = view.databases.find(({ id }) => id === clusterDatabase.id);
   if (database === undefined) return [];
   const { leader } = getQuorum(database);
   if (leader === null) return [];
+  const isOnLabNode = ({ node }: { readonly node: string | null }) => node !== null;
   return listLeftoverServers(database)
-    .filter(({ node }) => node !== null)
+    .filter(isOnLabNode)
     .map(({ id }) =>
       on(leader, 'microovn.ovn-appctl', '-t', clusterDatabase.ctl, 'cluster/kick', clusterDatabase.name, id),
     );

@@ -35,10 +35,10 @@ import { chassisOptionsStep } from '../chassis-options.ts';
 import { quoteRemedy } from '../../../../shared/verdict/remedy.ts';
 
 /**
- * Plans the addition of a node to a running cluster. It starts the node, joins it, adds it to HAProxy if there is one,
- * and starts OVN's daemons. To join it, an existing member (the peer) runs `pcs cluster node add`, which changes
- * Corosync's configuration on all nodes. If an interrupted run has already added the node to that configuration, the
- * node is only started.
+ * Plans the addition of a node to a running cluster. The plan starts the node, joins it to the cluster, adds it to
+ * HAProxy if there is one, and starts OVN's daemons.
+ * For the join, an existing member (the peer) runs `pcs cluster node add`, which changes Corosync's configuration on
+ * all nodes. That command is skipped if an interrupted run has already added the node to the configuration.
  */
 export function planPacemakerAddNode(lab: OvnLab & { readonly node: string }): readonly Step[] {
   const { request, subnets, image, node } = lab;
@@ -52,8 +52,8 @@ export function planPacemakerAddNode(lab: OvnLab & { readonly node: string }): r
   const membersAfterJoin = [...new Set([...corosyncNodes, node])].toSorted();
   const isNewCluster = false;
   return [
-    // A Pacemaker constraint outlives the removal of its node, so an old constraint could promote the new, empty node
-    // of the same name. Adding a node has no `force`, hence `noConsent`.
+    // A Pacemaker constraint outlives the removal of its node, so it could promote the new, empty node of the same
+    // name. The guard checks for that, and cannot be overridden here, because adding a node has no `force`.
     ...staleTakeoverGuardSteps(lab.view, [node], noConsent),
     nodesStep(request, [labNode], pacemakerNode(request, image)),
     ...(corosyncNodes.has(node)
@@ -75,7 +75,6 @@ export function planPacemakerAddNode(lab: OvnLab & { readonly node: string }): r
       ? [
           configureHaproxyStep(`Add ${node} to HAProxy`, membersAfterJoin, subnets, settings, {
             reload: true,
-            // The servers of the configuration that a rollback restores.
             before: [...corosyncNodes].toSorted(),
           }),
         ]
@@ -130,7 +129,8 @@ export function planPacemakerRemoveNode(lab: OvnLab & RemovalRequest): readonly 
   const view = requireView(lab);
   assertClusterStateKnown(lab);
   const corosyncNodes = listCorosyncNodes(lab);
-  const isRunning = lab.found.nodes.some((found) => found.node === node && found.state === 'running');
+  const isRunning = lab.found.nodes.some((one) => one.node === node && one.state === 'running');
+  const forceArgs = force || !isRunning ? ['--force', '--skip-offline'] : [];
   const isLastNode = excludeBalancer(lab.found).nodes.length <= 1;
   if (corosyncNodes.has(node) || isLastNode) refuseQuorumLoss(view, node, ['corosync']);
   const peer = choosePacemakerPeer(lab, corosyncNodes, node);
@@ -145,7 +145,7 @@ export function planPacemakerRemoveNode(lab: OvnLab & RemovalRequest): readonly 
           commandsStep(
             `leave:${node}`,
             `Remove ${node} from the cluster`,
-            [[pcs(peer, 'cluster node remove', node, ...(force || !isRunning ? ['--force', '--skip-offline'] : []))]],
+            [[pcs(peer, 'cluster node remove', node, ...forceArgs)]],
             { timeout: 120_000 },
           ),
         ]
@@ -191,16 +191,16 @@ export function planPacemakerRemoveNode(lab: OvnLab & RemovalRequest): readonly 
 }
 
 /**
- * Returns null once the cluster has dropped the node, otherwise what is missing. It also requires that the databases
- * are promoted elsewhere, because the next step writes to them, and that the servers of the online members are in sync.
+ * Returns what the removal is still missing, or null if it is complete. It is complete once the cluster has dropped the
+ * node, the databases are promoted on another node, and the servers of the online members are in sync.
  */
 function describeIncompleteRemoval(view: LabView, node: string, remainingMembers: readonly string[]): string | null {
   // Only Corosync is checked, because the node keeps its replicas of the databases until its container is removed.
-  const remainingVote = checkVoterRemoved(
+  const voterProblem = checkVoterRemoved(
     { ...view, databases: view.databases.filter(({ id }) => id === corosyncMembership.id) },
     node,
   );
-  if (remainingVote !== null) return remainingVote;
+  if (voterProblem !== null) return voterProblem;
   const onlineMembers = view.members.filter(
     ({ name, status }) => remainingMembers.includes(name) && status === 'online',
   );
@@ -214,23 +214,22 @@ function describeIncompleteRemoval(view: LabView, node: string, remainingMembers
   );
 }
 
-/** Lists the connected members on which Pacemaker runs, so that commands there reach the cluster. */
+/**
+ * Lists the connected members on which Pacemaker runs, so that commands there reach the cluster. Without a view, it
+ * lists all running members.
+ */
 function listConnectedMembers(
   { found, view }: CurrentLabState,
   corosyncNodes: ReadonlySet<string>,
   excludedNode: string,
 ): readonly string[] {
-  return (
-    found.nodes
-      .filter((one) => one.state === 'running' && one.node !== excludedNode && corosyncNodes.has(one.node))
-      .map((one) => one.node)
-      .toSorted()
-      // A disconnected node responds, but cannot reach the others.
-      .filter(
-        (name) =>
-          view === null ||
-          view.nodes.some((node) => node.name === name && node.services.includes('pacemaker') && !node.cut),
-      )
+  const runningMembers = found.nodes
+    .filter((one) => one.state === 'running' && one.node !== excludedNode && corosyncNodes.has(one.node))
+    .map((one) => one.node)
+    .toSorted();
+  if (view === null) return runningMembers;
+  return runningMembers.filter((name) =>
+    view.nodes.some((node) => node.name === name && node.services.includes('pacemaker') && !node.cut),
   );
 }
 
@@ -245,10 +244,11 @@ export function choosePacemakerPeer(
 ): string {
   assertClusterStateKnown(lab);
   const [peer] = sortByConnectivity(lab.view, listConnectedMembers(lab, corosyncNodes, excludedNode));
+  const excludedNodeExists = lab.found.nodes.some(({ node }) => node === excludedNode);
   if (peer === undefined)
     throw new LabError(
       'node/not-running',
-      `Pacemaker does not run on any ${lab.found.nodes.some(({ node }) => node === excludedNode) ? 'other ' : ''}connected node.`,
+      `Pacemaker does not run on any ${excludedNodeExists ? 'other ' : ''}connected node.`,
       { fix: 'Start the cluster on a node.' },
     );
   return peer;

@@ -54,20 +54,25 @@ export function planOvnRaftDeploy(lab: OvnLab): readonly Step[] {
   const { transport, demo } = readOvnRaftSettings(request);
   const labNodes = listNodesToDeploy(request, lab.found).map((node) => getNodeAddresses(node, subnets));
   const startedNodes = new Set(lab.found.nodes.filter(({ state }) => state !== 'created').map(({ node }) => node));
-  const servers = filterServerNodes(request, labNodes);
-  const chassisOnlyNodes = labNodes.filter((labNode) => !servers.includes(labNode));
-  const chains = servers.map((labNode) => [
-    ...buildRaftMemberChain(request, labNode, servers, lab.view, startedNodes.has(labNode.node)),
-    ...(demo && labNode === labNodes[0] ? demoCommands(labNode, labNodes, lab.view === null) : []),
-  ]);
+  const serverNodes = filterServerNodes(request, labNodes);
+  const chassisOnlyNodes = labNodes.filter((labNode) => !serverNodes.includes(labNode));
+  const isNewLab = lab.view === null;
+  const chains = serverNodes.map((labNode) => {
+    const createsDemoSwitch = demo && labNode === labNodes[0];
+    return [
+      ...buildRaftMemberChain(request, labNode, serverNodes, lab.view, startedNodes.has(labNode.node)),
+      ...(createsDemoSwitch ? buildDemoSwitchCommands(labNode, labNodes, isNewLab) : []),
+    ];
+  });
   const nodesWithoutCertificate = labNodes.filter(({ node }) => !hasCertificate(lab, node));
-  const needsAuthority = nodesWithoutCertificate.length === labNodes.length;
+  const needsCertificateAuthority = nodesWithoutCertificate.length === labNodes.length;
+  const noProgramPrefix = '';
   const healthStep = ovnRaftHealthStep(request, labNodes);
   return [
     ...imageAndNetworkSteps(request, subnets, 'ovn', ovnNode(request, image)),
     nodesStep(request, labNodes, ovnNode(request, image)),
     ...(transport === 'ssl' && nodesWithoutCertificate.length > 0
-      ? certificateSteps(nodesWithoutCertificate, needsAuthority)
+      ? certificateSteps(nodesWithoutCertificate, needsCertificateAuthority)
       : []),
     commandsStep(
       'form',
@@ -81,12 +86,12 @@ export function planOvnRaftDeploy(lab: OvnLab): readonly Step[] {
           commandsStep(
             'chassis',
             'Connect the other nodes as chassis',
-            chassisOnlyNodes.map((labNode) => chassisChain(request, labNode, servers)),
+            chassisOnlyNodes.map((labNode) => buildChassisChain(request, labNode, serverNodes)),
             { timeout: 180_000 },
           ),
         ]),
     ...healthAndPacketSteps(lab, labNodes, demo, healthStep),
-    ...exampleNetworkSteps(lab, '', labNodes),
+    ...exampleNetworkSteps(lab, noProgramPrefix, labNodes),
   ];
 }
 
@@ -97,44 +102,44 @@ export function planOvnRaftDeploy(lab: OvnLab): readonly Step[] {
 export function buildRaftMemberChain(
   request: LabRequest,
   labNode: OvnNodeAddresses,
-  /** The nodes with database servers. */
-  labNodes: readonly OvnNodeAddresses[],
+  serverNodes: readonly OvnNodeAddresses[],
   /** The lab's current state, or null if no node has ever run. */
   view: LabView | null,
   /** Whether the node has run before, so that it may have servers or files. */
   hasRunBefore: boolean,
 ): readonly NodeCommand[] {
-  if (!hasRaftServers(request, labNode.node)) return chassisChain(request, labNode, labNodes);
+  if (!hasRaftServers(request, labNode.node)) return buildChassisChain(request, labNode, serverNodes);
   const { transport, electionTimer } = readOvnRaftSettings(request);
   const missingDatabases = raftDatabases.filter(
     (database) => !hasRunBefore || !hasDatabaseServer(view, database, labNode.node),
   );
   const fileCreationCommands = missingDatabases.flatMap((database) => {
-    const remote = chooseServerToJoin(view, database, labNode, labNodes);
-    return remote === null
+    const nodeToJoin = chooseNodeToJoin(view, database, labNode, serverNodes);
+    const createsCluster = nodeToJoin === null;
+    return createsCluster
       ? [
           ...buildExistingClusterChecks(view, database),
           buildCreateClusterCommand(database, labNode, transport, electionTimer),
         ]
-      : buildJoinClusterCommand(database, labNode, remote, transport);
+      : buildJoinClusterCommand(database, labNode, nodeToJoin, transport);
   });
   return [
-    // An interrupted attempt can leave a file without a server.
+    // Remove any database file that an interrupted attempt has left without a server.
     ...(hasRunBefore && missingDatabases.length > 0
       ? [on(labNode.node, 'rm', '-f', ...missingDatabases.map(getRaftDatabaseFile))]
       : []),
     ...fileCreationCommands,
     // The node has just started, so its supervisor may not be ready.
     on(labNode.node, 'wait-for', ...raftServices.servers.map(getSuperviseFile)),
-    // The servers connect to each other while Open vSwitch creates its bridges.
+    // Start the servers first, so that they connect to each other while the chassis is set up.
     on(labNode.node, 'sv', 'up', ...raftServices.servers),
-    ...chassisChain(request, labNode, labNodes),
+    ...buildChassisChain(request, labNode, serverNodes),
   ];
 }
 
 /**
  * Builds commands that fail if a stopped server already belongs to a cluster, so that no second cluster is created.
- * Only its file shows that: a server that has yet to join has no cluster ID (ovsdb-tool(1)).
+ * They look for a cluster ID in the server's database file, which has none until the server has joined (ovsdb-tool(1)).
  */
 function buildExistingClusterChecks(view: LabView | null, database: RaftOvnDatabase): readonly NodeCommand[] {
   const replicas = view?.databases.find(({ id }) => id === database.id)?.replicas ?? [];
@@ -143,18 +148,18 @@ function buildExistingClusterChecks(view: LabView | null, database: RaftOvnDatab
   return replicas.filter(({ kind }) => kind === 'stopped').map(({ node }) => on(node, 'sh', '-c', check));
 }
 
-/** Builds the commands that connect a node, as a chassis, to the databases on these servers. */
-function chassisChain(
+/** Builds the commands that connect a node, as a chassis, to the databases on the server nodes. */
+function buildChassisChain(
   request: LabRequest,
   labNode: OvnNodeAddresses,
-  servers: readonly OvnNodeAddresses[],
+  serverNodes: readonly OvnNodeAddresses[],
 ): readonly NodeCommand[] {
   const settings = readOvnRaftSettings(request);
   return [
     // On a busy machine Open vSwitch may still be starting. Without this wait, ovs-vsctl(8) fails at once, or only
     // retries after a second.
     on(labNode.node, 'wait-for', '/var/run/openvswitch/db.sock'),
-    buildRaftChassisCommand(labNode, servers, settings),
+    buildRaftChassisCommand(labNode, serverNodes, settings),
     on(
       labNode.node,
       'sv',
@@ -167,29 +172,30 @@ function chassisChain(
 }
 
 /**
- * Chooses the node whose server the server of `labNode` joins: the leader, otherwise any responding member, otherwise
- * the first of `labNodes`. Returns null if that is `labNode` itself, which then has to create the cluster.
+ * Chooses the node through which `labNode` joins a database: the leader, otherwise any responding member, otherwise the
+ * first server node. Returns null if that is `labNode` itself, which then has to create the cluster.
  */
-function chooseServerToJoin(
+function chooseNodeToJoin(
   view: LabView | null,
   { id }: RaftOvnDatabase,
   labNode: OvnNodeAddresses,
-  labNodes: readonly OvnNodeAddresses[],
+  serverNodes: readonly OvnNodeAddresses[],
 ): OvnNodeAddresses | null {
   const database = view?.databases.find((one) => one.id === id);
-  const others = labNodes.filter(({ node }) => node !== labNode.node);
+  const others = serverNodes.filter(({ node }) => node !== labNode.node);
   const leader = database === undefined ? null : getQuorum(database).leader;
   // A server that is still joining cannot accept others.
   const joinableNodes = others.filter(({ node }) =>
     database?.replicas.some((one) => one.node === node && one.answers && one.kind !== 'joining'),
   );
-  const server = joinableNodes.find(({ node }) => node === leader) ?? joinableNodes[0] ?? labNodes[0];
-  return server === undefined || server.node === labNode.node ? null : server;
+  const chosenNode = joinableNodes.find(({ node }) => node === leader) ?? joinableNodes[0] ?? serverNodes[0];
+  return chosenNode === undefined || chosenNode.node === labNode.node ? null : chosenNode;
 }
 
 /**
  * Whether this node has a server of that database.
- * @throws LabError 'source/silent' if it does not respond, since creating a second server could destroy the first one
+ * @throws LabError 'source/silent' if the node does not respond, since creating a second server could destroy the first
+ *   one
  */
 function hasDatabaseServer(view: LabView | null, database: RaftOvnDatabase, node: string): boolean {
   const replica = findReplica(view?.databases ?? [], database.id, node);
@@ -204,8 +210,8 @@ function hasDatabaseServer(view: LabView | null, database: RaftOvnDatabase, node
   return true;
 }
 
-function findReplica(views: readonly DatabaseView[], id: string, node: string): Replica | undefined {
-  return views.find((database) => database.id === id)?.replicas.find((replica) => replica.node === node);
+function findReplica(databases: readonly DatabaseView[], id: string, node: string): Replica | undefined {
+  return databases.find((database) => database.id === id)?.replicas.find((replica) => replica.node === node);
 }
 
 /**
@@ -213,11 +219,10 @@ function findReplica(views: readonly DatabaseView[], id: string, node: string): 
  * it does, since both use TLS.
  */
 function hasCertificate(lab: OvnLab, node: string): boolean {
-  if (!hasRaftServers(lab.request, node)) return lab.view !== null && describeMissingChassis(lab.view, [node]) === null;
-  return (
-    lab.view !== null &&
-    raftDatabases.some(({ id }) => findReplica(lab.view?.databases ?? [], id, node)?.answers === true)
-  );
+  const { view } = lab;
+  if (view === null) return false;
+  if (!hasRaftServers(lab.request, node)) return describeMissingChassis(view, [node]) === null;
+  return raftDatabases.some(({ id }) => findReplica(view.databases, id, node)?.answers === true);
 }
 
 /**
@@ -225,7 +230,7 @@ function hasCertificate(lab: OvnLab, node: string): boolean {
  * so the command can use its local socket. `--no-leader-only` is needed because that server may have lost its
  * leadership on a busy machine; it then forwards the write.
  */
-function demoCommands(
+function buildDemoSwitchCommands(
   labNode: OvnNodeAddresses,
   labNodes: readonly OvnNodeAddresses[],
   isNewCluster: boolean,
@@ -246,11 +251,11 @@ function demoCommands(
 /**
  * Builds the step that waits until the servers of these nodes are connected, each database has a leader, and the
  * chassis and workload ports exist. After a join, callers pass only the new node, so that a problem of another node
- * does not make the join fail. `script` has the commands that stand for this wait in an exported script.
+ * does not make the join fail.
  */
 export function ovnRaftHealthStep(request: LabRequest, labNodes: readonly OvnNodeAddresses[]): StepOf<'wait'> {
   const { demo } = readOvnRaftSettings(request);
-  const servers = filterServerNodes(request, labNodes).map(({ node }) => node);
+  const serverNodes = filterServerNodes(request, labNodes).map(({ node }) => node);
   const nodes = labNodes.map(({ node }) => node);
   const [firstNode] = nodes;
   return {
@@ -262,12 +267,13 @@ export function ovnRaftHealthStep(request: LabRequest, labNodes: readonly OvnNod
         : 'Wait until every database and chassis is ready',
     timeout: Math.max(60_000, nodes.length * 6000),
     unmet: (view) =>
-      describeMissingOvsdbReplicas(view, 'nb', servers) ??
-      describeMissingOvsdbReplicas(view, 'sb', servers) ??
+      describeMissingOvsdbReplicas(view, 'nb', serverNodes) ??
+      describeMissingOvsdbReplicas(view, 'sb', serverNodes) ??
       describeMissingChassis(view, nodes) ??
       (demo ? describeUnboundPorts(view, nodes) : null),
+    // The equivalent of this wait in an exported script.
     script: nodes.flatMap((node) => [
-      ...(servers.includes(node) ? raftDatabases : []).map((database) =>
+      ...(serverNodes.includes(node) ? raftDatabases : []).map((database) =>
         on(node, 'ovsdb-client', '--timeout=60', 'wait', getRaftClientSocket(database), database.name, 'connected'),
       ),
       on(node, 'ovn-sbctl', '--timeout=60', 'wait-until', 'chassis', node),

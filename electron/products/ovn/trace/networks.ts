@@ -25,18 +25,20 @@ import { findLabRecipe, type Catalogue } from '../../../core/recipes/catalogue.t
 /** The timeouts for observing the databases, and for a program that reads the whole Southbound. */
 const timeoutsMs = { observe: 10_000, command: 60_000 };
 
-/**
- * How to observe a lab before using its state. `warnings` waits for the lab's warnings as well. `once` says that no
- * further view is needed, so that the observers close at once unless somebody else watches the lab.
- */
+/** How to observe a lab before using its state. */
 interface ObserveOptions {
+  /** Also waits for the lab's warnings. */
   readonly warnings?: true;
+  /** Closes the observers as soon as they have delivered one view, unless somebody else watches the lab. */
   readonly once?: true;
 }
 
 /** The operations on labs that this module needs. */
 interface ObservedLabs {
-  inspect(lab: string, wait: ObserveOptions & { readonly timeout: number; readonly usage: false }): Promise<LabView>;
+  inspect(
+    lab: string,
+    observeOptions: ObserveOptions & { readonly timeout: number; readonly usage: false },
+  ): Promise<LabView>;
   /** Returns the lab's logical network, or null unless the lab is being observed. */
   network(lab: string): LogicalNetwork | null;
   find(lab: string): Promise<FoundResources>;
@@ -85,19 +87,19 @@ export class Networks {
     const onlyRules = input.rules === true;
     if (onlyRules && input.send === true)
       throw new LabError('input/invalid', 'A trace of only the rules cannot send a real packet.', { field: 'rules' });
-    // A trace of the rules alone needs no warnings, so it does not wait for them, and closes the observers at once.
-    // Open observers are costly: a large Southbound does not respond while ovn-trace reads it, so they would load the
-    // whole database again from another server.
+    // A trace of the rules alone needs no warnings, so its observers can close at once. That saves work: a large
+    // Southbound is unresponsive while ovn-trace reads it, and open observers would then load the whole database again
+    // from another server.
     const labState = await this.#observe(lab, onlyRules ? { once: true } : { warnings: true });
     const probe = buildTraceProbe(labState.network, input);
-    let { passages, ...simulatedTrace } = await this.#tracePacket(labState, probe, onlyRules, signal);
+    let { passages: traversals, ...simulatedTrace } = await this.#tracePacket(labState, probe, onlyRules, signal);
     let sent: SentPacket | null = null;
     if (input.send === true) {
-      const arrival = await this.#send(labState, probe, simulatedTrace.hops, signal);
-      // `passages` lists the packet's traversals of switches and routers. If one of them stopped at a router's ARP
-      // request, the real packet has now made that router learn the MAC address, so the trace is repeated.
-      if (passages.some(needsMacResolution))
-        ({ passages, ...simulatedTrace } = await this.#tracePacket(labState, probe, onlyRules, signal));
+      const arrival = await this.#sendRealPacket(labState, probe, simulatedTrace.hops, signal);
+      // If the trace stopped at a router's ARP request, repeat it: the real packet has made that router learn the MAC
+      // address.
+      if (traversals.some(needsMacResolution))
+        ({ passages: traversals, ...simulatedTrace } = await this.#tracePacket(labState, probe, onlyRules, signal));
       sent =
         typeof arrival === 'object' && 'why' in arrival
           ? describeUnsentPacket(arrival.why)
@@ -118,9 +120,9 @@ export class Networks {
     };
   }
 
-  async #observe(lab: string, wait: ObserveOptions = {}): Promise<LabState> {
+  async #observe(lab: string, observeOptions: ObserveOptions = {}): Promise<LabState> {
     const { labs, recipes } = this.dependencies;
-    const view = await labs.inspect(lab, { timeout: timeoutsMs.observe, usage: false, ...wait });
+    const view = await labs.inspect(lab, { timeout: timeoutsMs.observe, usage: false, ...observeOptions });
     if (findLabRecipe(recipes, view.request)?.info.hasNetwork !== true)
       throw new LabError('input/invalid', `${lab} has no logical network. Only labs with OVN have one.`, {
         field: 'lab',
@@ -160,27 +162,25 @@ export class Networks {
     const replyArgs = likelyReply === null ? null : buildInitialTraceArgs(likelyReply);
     // If the speculative run fails, the first server is used instead, and reports its own error.
     const speculativeRun =
-      replyArgs &&
-      secondNode &&
-      runOvnTrace(replyArgs, AbortSignal.any([signal, speculationAbort.signal]), secondNode).catch(() => null);
+      replyArgs !== null && secondNode !== undefined
+        ? runOvnTrace(replyArgs, AbortSignal.any([signal, speculationAbort.signal]), secondNode).catch(() => null)
+        : null;
     const ovnTrace: OvnTrace = async (argv) => {
       const isPredictedRun = isDeepStrictEqual(argv, replyArgs);
       const speculativeResult = isPredictedRun ? await speculativeRun : null;
-      return speculativeResult || runOvnTrace(argv, signal);
+      return speculativeResult ?? runOvnTrace(argv, signal);
     };
     try {
-      return await tracePacketAndReply(labState.network, onlyRules ? null : labState.view.tunnels, probe, ovnTrace);
+      const tunnelsToCheck = onlyRules ? null : labState.view.tunnels;
+      return await tracePacketAndReply(labState.network, tunnelsToCheck, probe, ovnTrace);
     } finally {
       speculationAbort.abort();
       await speculativeRun;
     }
   }
 
-  /**
-   * Sends a real packet from the sender's node, and reports where it arrives. Returns `why` if the packet cannot be
-   * sent.
-   */
-  async #send(
+  /** Sends a real packet from the sender's node. Returns where it arrived, or the reason why it cannot be sent. */
+  async #sendRealPacket(
     labState: LabState,
     probe: TraceProbe,
     hops: readonly TraceHop[],
@@ -239,8 +239,8 @@ export class Networks {
 }
 
 /**
- * Finds a second Southbound server whose Raft log has the same last index as the log of the server from which the
- * network is read.
+ * Finds a second Southbound server that is as up to date as the one from which the network is read: their Raft logs
+ * have the same last index.
  */
 function findSecondServer({ view, network }: LabState): string | undefined {
   const servers = view.databases.find(({ id }) => id === 'sb')?.replicas.filter((one) => one.answers && one.connected);

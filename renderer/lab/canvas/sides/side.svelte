@@ -32,7 +32,9 @@
   );
   const measured = $derived(client === null ? null : describeClientResults(client));
   const abilities = $derived(measured ?? forecast);
-  const source = $derived(measured === null ? words.forecast(database?.short ?? '') : words.tried(client?.node ?? ''));
+  const resultOriginText = $derived(
+    measured === null ? words.forecast(database?.short ?? '') : words.tried(client?.node ?? ''),
+  );
 </script>
 
 <div
@@ -44,8 +46,8 @@
   <p class="title"><b>{title}</b><span class="dim cut" title={forecast?.has}>{forecast?.has}</span></p>
   {#if abilities !== null}
     <div class="client" style:height="{zone.footer}px">
-      <p class="dim t12 cut" title={source}>{source}</p>
-      {#each [abilities.writes, abilities.reads] as { mark, text, why }, at (at)}
+      <p class="dim t12 cut" title={resultOriginText}>{resultOriginText}</p>
+      {#each [abilities.writes, abilities.reads] as { mark, text, why }, position (position)}
         <div class="ability" title={why === '' ? text : `${text}. ${why}`}>
           <Mark kind={mark} size={14} /><b class="cut">{text}</b>
           {#if why !== '' && zone.footer === sideFooterHeights.whole}<span class="sub t12 cut">{why}</span>{/if}

@@ -41,22 +41,22 @@ export function checkStepsWithoutLab(
   recipes: Iterable<RecipeRules>,
 ): readonly ValidationError[] {
   const recipeInfos = [...recipes].map(({ info }) => info);
-  const actions = [...new Set(recipeInfos.flatMap(({ actions }) => actions.map(({ id }) => id)))];
+  const actionIds = [...new Set(recipeInfos.flatMap(({ actions }) => actions.map(({ id }) => id)))];
   const isRole = (selector: string) => recipeInfos.some(({ databases }) => findRole(selector, databases) !== undefined);
-  return collectStepErrors(steps, (step, aliases, report) => {
+  return collectStepErrors(steps, (step, aliases, reportError) => {
     // Recipes choose the names of their auxiliary nodes, so an unknown name is only reported if it resembles a known
     // one.
     const knownNames = [...Object.keys(generalRoleNames), ...aliases];
     for (const selector of step.nodes.filter((one) => !knownNames.includes(one) && !isRole(one))) {
       const suggestion = didYouMean(selector, knownNames);
       if (suggestion !== null)
-        report('nodes', `There is no node "${truncateUserInput(selector)}".`, `Did you mean "${suggestion}"?`);
+        reportError('nodes', `There is no node "${truncateUserInput(selector)}".`, `Did you mean "${suggestion}"?`);
     }
-    if (step.kind !== 'action' || actions.includes(step.action)) return;
-    const suggestion = didYouMean(step.action, actions);
+    if (step.kind !== 'action' || actionIds.includes(step.action)) return;
+    const suggestion = didYouMean(step.action, actionIds);
     const fix =
       suggestion === null ? 'The reference of the recipes lists their actions.' : `Did you mean "${suggestion}"?`;
-    report('do', `No recipe has an action "${truncateUserInput(step.action)}".`, fix);
+    reportError('do', `No recipe has an action "${truncateUserInput(step.action)}".`, fix);
   });
 }
 
@@ -66,22 +66,22 @@ export function checkStepsWithoutLab(
  */
 export function checkStepsAgainstLab(
   steps: readonly ScheduleStep[],
-  lab: StepValidationContext,
+  context: StepValidationContext,
 ): readonly ValidationError[] {
-  const { view, unsupportedReasons } = lab;
+  const { view, unsupportedReasons } = context;
   const nodeNames = view.nodes.map(({ name }) => name);
   const usableNodes = listUsableNodes(view);
-  const { databases } = lab.recipe.info;
-  const networks = view.networks.map(({ role }) => role);
-  return collectStepErrors(steps, (step, aliases, report) => {
-    const unusableNodes = step.nodes.filter(
+  const { databases } = context.recipe.info;
+  const networkRoles = view.networks.map(({ role }) => role);
+  return collectStepErrors(steps, (step, aliases, reportError) => {
+    const invalidSelectors = step.nodes.filter(
       (selector) => findRole(selector, databases) === undefined && ![...usableNodes, ...aliases].includes(selector),
     );
-    for (const selector of unusableNodes) {
+    for (const selector of invalidSelectors) {
       const choicesFix = `Use ${[...listRoleNames(databases), ...aliases, ...usableNodes].join(', ')}.`;
       if (nodeNames.includes(selector))
-        report('nodes', `${selector} is not running, or is disconnected.`, 'Bring it back first.');
-      else report('nodes', `${view.name} has no node "${truncateUserInput(selector)}".`, choicesFix);
+        reportError('nodes', `${selector} is not running, or is disconnected.`, 'Bring it back first.');
+      else reportError('nodes', `${view.name} has no node "${truncateUserInput(selector)}".`, choicesFix);
     }
     // `follower` may appear several times, because each mention resolves to another node.
     const isFollower = (selector: string) =>
@@ -89,22 +89,22 @@ export function checkStepsAgainstLab(
     const duplicate = step.nodes.find(
       (selector, index) => !isFollower(selector) && step.nodes.indexOf(selector) !== index,
     );
-    if (duplicate !== undefined) report('nodes', `${duplicate} is named twice.`);
-    if (step.as !== undefined && nodeNames.includes(step.as)) report('as', `"${step.as}" is the name of a node.`);
+    if (duplicate !== undefined) reportError('nodes', `${duplicate} is named twice.`);
+    if (step.as !== undefined && nodeNames.includes(step.as)) reportError('as', `"${step.as}" is the name of a node.`);
     if (step.kind === 'node' && step.action === 'pause' && unsupportedReasons.pause !== null)
-      report('step', unsupportedReasons.pause);
-    if (step.kind === 'action') checkAction(step, lab, report);
-    if (step.kind === 'disk') checkDisk(step, lab, report);
+      reportError('step', unsupportedReasons.pause);
+    if (step.kind === 'action') checkAction(step, context, reportError);
+    if (step.kind === 'disk') checkDisk(step, context, reportError);
     if (step.kind !== 'link' && step.kind !== 'partition') return;
     const { network } = step.kind === 'link' ? step.fault : step;
-    if (network !== undefined && !networks.includes(network))
-      report(
+    if (network !== undefined && !networkRoles.includes(network))
+      reportError(
         'network',
         `${view.name} has no network "${truncateUserInput(network)}".`,
-        `It has ${networks.join(', ')}.`,
+        `It has ${networkRoles.join(', ')}.`,
       );
-    if (step.kind === 'partition' && unusableNodes.length === 0 && duplicate === undefined)
-      checkPartitionShape(step, lab, report);
+    const areSelectorsValid = invalidSelectors.length === 0 && duplicate === undefined;
+    if (step.kind === 'partition' && areSelectorsValid) checkPartitionShape(step, context, reportError);
   });
 }
 
@@ -114,14 +114,14 @@ export function checkStepsAgainstLab(
  */
 function collectStepErrors(
   steps: readonly ScheduleStep[],
-  check: (step: ScheduleStep, aliases: readonly string[], report: ReportError) => void,
+  check: (step: ScheduleStep, aliases: readonly string[], reportError: ReportError) => void,
 ): readonly ValidationError[] {
+  const positionOfGeneratedStep = { line: 1, column: 1 };
   const errors: ValidationError[] = [];
   for (const [index, step] of steps.entries()) {
     const aliases = steps.slice(0, index).flatMap(({ as }) => as ?? []);
     check(step, aliases, (key, message, fix) => {
-      // `places` holds the position of each key in the file. A generated step has none.
-      const position = step.places?.[key] ?? step.places?.['step'] ?? { line: 1, column: 1 };
+      const position = step.places?.[key] ?? step.places?.['step'] ?? positionOfGeneratedStep;
       errors.push(createValidationError(position, '', message, fix));
     });
   }
@@ -135,7 +135,7 @@ function collectStepErrors(
 function checkPartitionShape(
   step: Extract<ScheduleStep, { kind: 'partition' }>,
   { view }: StepValidationContext,
-  report: ReportError,
+  reportError: ReportError,
 ): void {
   const nodeNames = view.nodes.map(({ name }) => name);
   const unusedNodes = nodeNames.filter((name) => !step.nodes.includes(name));
@@ -146,7 +146,7 @@ function checkPartitionShape(
     planPartition({ ...view, databases: [] }, toStepPartition({ ...step, nodes }));
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
-    report('step', error.message);
+    reportError('step', error.message);
   }
 }
 
@@ -154,34 +154,35 @@ function checkPartitionShape(
 function checkDisk(
   { fault }: Extract<ScheduleStep, { kind: 'disk' }>,
   { recipe, request }: StepValidationContext,
-  report: ReportError,
+  reportError: ReportError,
 ): void {
   const errors = new ErrorCollector();
-  // `attempt` runs a check, and collects what it throws. Its second argument is a fallback result, which is unused
-  // here.
-  errors.attempt(() => requireFaultableDisk(recipe, request, fault), undefined);
-  for (const { message, fix } of errors.all) report('step', message, fix);
+  errors.attempt(() => requireFaultableDisk(recipe, request, fault), /* fallback */ undefined);
+  for (const { message, fix } of errors.all) reportError('step', message, fix);
   if (fault.is === 'wipe' && !recipe.info.canResize)
-    report('step', `${recipe.info.title} cannot replace a node, so the lab could not be restored.`);
+    reportError('step', `${recipe.info.title} cannot replace a node, so the lab could not be restored.`);
 }
 
 /**
  * Checks a `do` step: that the recipe has the action, that the node and the settings (`with`) are valid, and that the
  * action cannot erase data without the user's consent.
  */
-function checkAction(step: ActionStep, { recipe, request, force }: StepValidationContext, report: ReportError): void {
+function checkAction(
+  step: ActionStep,
+  { recipe, request, force }: StepValidationContext,
+  reportError: ReportError,
+): void {
   const errors = new ErrorCollector();
   const actionInput = { action: step.action, node: step.nodes[0], settings: step.settings };
-  // The step's nodes were checked already, so they are passed as valid nodes, whether they are names, roles or aliases.
-  const validNodes = [...step.nodes, 'leader', 'follower'];
+  // The step's selectors were checked already, so they all count as valid here.
+  const validSelectors = [...step.nodes, 'leader', 'follower'];
   errors.attempt(() => {
-    // The key of the step under which an error in each part of the input is reported.
-    const fields = { action: 'do', node: 'nodes', settings: 'with' };
-    const { info, settings } = readRequestedAction(recipe.info, validNodes, actionInput, fields);
+    const stepKeyByInputField = { action: 'do', node: 'nodes', settings: 'with' };
+    const { info, settings } = readRequestedAction(recipe.info, validSelectors, actionInput, stepKeyByInputField);
     const forceHint = 'Start the experiment with `--force` if you accept that.';
     // An experiment file can come from anybody, so it cannot give consent on the user's behalf.
     if (!force && settings[forceParameter.key] === true)
-      report(
+      reportError(
         `with.${forceParameter.key}`,
         'With "force", this action can erase your own data.',
         `Remove it: the rows of the clients need none. Or: ${forceHint}`,
@@ -189,9 +190,10 @@ function checkAction(step: ActionStep, { recipe, request, force }: StepValidatio
     // The guard checks these actions when they run, so they need no consent in advance.
     const isGuarded = hasForceParameter(info) || recipe.canary?.byHand?.replaceCopies.includes(info.id) === true;
     if (!force && info.loses !== undefined && !isGuarded)
-      report('do', `"${info.id}" loses something: ${info.loses}`, forceHint);
+      reportError('do', `"${info.id}" loses something: ${info.loses}`, forceHint);
     recipe.actions.find((one) => one.info.id === info.id)?.check?.({ request, settings });
-  }, undefined);
+  }, /* fallback */ undefined);
   // The recipe reports a setting as `settings.x`, which the file calls `with.x`.
-  for (const { field = 'do', message, fix } of errors.all) report(field.replace(/^settings\./, 'with.'), message, fix);
+  for (const { field = 'do', message, fix } of errors.all)
+    reportError(field.replace(/^settings\./, 'with.'), message, fix);
 }

@@ -10,14 +10,15 @@ export interface RoleCandidate {
 /** The role that a member should have. */
 export type AssignedMemberRole = Exclude<MemberRole, 'PENDING'>;
 
-const VOTERS = 3;
-const STAND_BYS = 3;
+const VOTER_COUNT = 3;
+const STAND_BY_COUNT = 3;
 
 /**
- * Assigns the roles, with the defaults of go-dqlite (`app/roles.go`). With one or two members, only the leader
- * votes, and the other is a spare. From three members on, three vote, the next three are stand-bys, and the
- * others spares. The leader keeps its vote. Online members keep their roles, and replace offline ones. A member
- * that is still PENDING and offline gets no role yet.
+ * Assigns the roles, with the defaults of go-dqlite (`app/roles.go`).
+ * With one or two members, only the leader votes, and the other is a spare. From three members on, three are voters,
+ * the next three stand-bys, and the others spares.
+ * The leader is always a voter. Online members are preferred to offline ones, and then members that already have the
+ * role. A member that is offline and still PENDING (joining) gets no role yet.
  * @param members in the order they joined
  * @param leader name of the member that leads the database
  */
@@ -26,10 +27,10 @@ export function assignRoles(
   leader: string,
 ): ReadonlyMap<string, AssignedMemberRole> {
   const eligible = members.filter((member) => member.role !== 'PENDING' || member.online);
-  const hasEnoughForAllVoters = eligible.length >= VOTERS;
+  const hasEnoughForAllVoters = eligible.length >= VOTER_COUNT;
   const voters = chooseMembers(
     eligible,
-    hasEnoughForAllVoters ? VOTERS : 1,
+    hasEnoughForAllVoters ? VOTER_COUNT : 1,
     ['voter', 'stand-by', 'spare', 'PENDING'],
     leader,
   );
@@ -39,7 +40,7 @@ export function assignRoles(
   );
   const standBys = chooseMembers(
     standByCandidates,
-    hasEnoughForAllVoters ? STAND_BYS : 0,
+    hasEnoughForAllVoters ? STAND_BY_COUNT : 0,
     ['stand-by', 'voter', 'spare', 'PENDING'],
     leader,
   );
@@ -60,8 +61,12 @@ function chooseMembers(
   preference: readonly MemberRole[],
   leader: string,
 ): readonly RoleCandidate[] {
-  // Lower is better. Each weight is larger than everything after it.
-  const rank = (member: RoleCandidate) =>
-    (member.name === leader ? 0 : 1000) + (member.online ? 0 : 100) + preference.indexOf(member.role);
-  return [...members].sort((a, b) => rank(a) - rank(b)).slice(0, count);
+  // Each penalty is larger than the sum of those after it.
+  const getPenalty = (member: RoleCandidate) => {
+    const notLeaderPenalty = member.name === leader ? 0 : 1000;
+    const offlinePenalty = member.online ? 0 : 100;
+    const rolePenalty = preference.indexOf(member.role);
+    return notLeaderPenalty + offlinePenalty + rolePenalty;
+  };
+  return [...members].sort((a, b) => getPenalty(a) - getPenalty(b)).slice(0, count);
 }
