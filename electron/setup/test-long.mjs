@@ -9,7 +9,7 @@ import { root } from './setup.mjs';
 import { longSuites } from './suites.mjs';
 
 const suites = longSuites();
-const parts = readParts('test:long', suites);
+const selectedParts = readParts('test:long', suites);
 process.env['TEST_SEED'] ??= sourcesHash(root);
 say(`TEST_SEED=${process.env['TEST_SEED']}`);
-await runResumable('long', suites, parts);
+await runResumable('long', suites, selectedParts);

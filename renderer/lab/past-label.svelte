@@ -9,8 +9,9 @@
 
 <!-- A label on the canvas with the time of the past view being shown, and a button that returns to the live view. -->
 {#if lab.past.shownTime !== null}
+  {@const hasRecordedView = lab.past.noViewReason === ''}
   <div class="past-label" role="status">
-    <b>{(lab.past.noViewReason === '' ? words.asItWas : words.unseen)(lab.past.shownTime)}</b>
+    <b>{hasRecordedView ? words.asItWas(lab.past.shownTime) : words.unseen(lab.past.shownTime)}</b>
     <Button small onclick={() => lab.past.returnToLive()}>{words.backToLive}</Button>
   </div>
 {/if}

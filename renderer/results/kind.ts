@@ -17,17 +17,19 @@ export interface ResultFigure {
 
 /** The functions that turn the stored figures `F` of one kind of result into texts for the Results page. */
 export interface ResultKindFormatter<F> {
-  /** Returns the outcome. @param hasStopped whether the result's run ended early */
-  getOutcome(figures: F, hasStopped?: boolean): ResultOutcome;
+  /** Returns the outcome. @param hasEndedEarly whether the run that produced the result ended early */
+  getOutcome(figures: F, hasEndedEarly?: boolean): ResultOutcome;
   /** Returns what was tested, e.g. `Split brain`. May be empty. */
   getSubject(figures: F): string;
-  /** Returns the sentences below the outcome. Only defined for kinds whose figures suffice for that. */
-  getLead?(figures: F, hasStopped: boolean): string;
+  /**
+   * Returns the sentences below the outcome. Missing for kinds of result whose figures are not enough to write them.
+   */
+  getLead?(figures: F, hasEndedEarly: boolean): string;
   /** Returns the key figures: at most four, and the same ones for every result of the kind. */
   listFigures(figures: F): readonly ResultFigure[];
   /**
-   * Identifies the test, for the section "The same test before". Runs of the same test have equal keys, and `traits`
-   * lists what can differ between them besides the lab.
+   * Identifies the test, so that the page can list earlier runs of it. Runs of the same test have equal keys.
+   * `variations` are the details in which such runs can differ, besides the lab.
    */
   identifyTest?(figures: F): { readonly key: string; readonly traits: readonly string[] };
 }

@@ -14,13 +14,13 @@ type EventDraft = Omit<LabEvent, 'timestamp'>;
  * - The first view only reports the leaders, the link faults, and where virtual addresses and gateways are.
  * - After that, every change is an event.
  * - If a source stops responding, its last values are remembered and compared with its next response.
- * In an event, `was` is the old value and `is` the new value. An empty string means none, e.g. no leader.
+ * In an event's attributes, `was` is the old value and `is` the new value. An empty string means none, e.g. no leader.
  */
 export class ViewChanges {
   readonly #lastValues = new Map<string, string>();
-  #members: ReadonlyMap<string, string> | null = null;
-  #voters = new Map<string, ReadonlySet<string>>();
-  #gateways: ReadonlyMap<string, string> = new Map();
+  #lastRoleByMember: ReadonlyMap<string, string> | null = null;
+  #lastReplicaNodesByDatabase = new Map<string, ReadonlySet<string>>();
+  #lastNodeByGateway: ReadonlyMap<string, string> = new Map();
   #lastEntities: ReadonlyMap<string, EntityView> | null = null;
 
   /** Returns the events for what has changed since the previous view. */
@@ -38,11 +38,12 @@ export class ViewChanges {
   /** Returns at most one event for all links, since a partition changes many at once. */
   #diffLinks(view: LabView): readonly EventDraft[] {
     const overview = buildLinkOverview(view);
-    const is = overview.all.map((link) => `${formatLinkEnds(link)}: ${link.short}`).join('; ');
-    const was = this.#replaceLastValue('links', is) ?? '';
-    if (was === is) return [];
-    const action = is === '' ? 'heal' : 'change';
-    const attributes = { is, ...(overview.sides && { sides: String(overview.sides.groups.length) }) };
+    const faultsText = overview.all.map((link) => `${formatLinkEnds(link)}: ${link.short}`).join('; ');
+    const previousFaultsText = this.#replaceLastValue('links', faultsText) ?? '';
+    if (previousFaultsText === faultsText) return [];
+    const action = faultsText === '' ? 'heal' : 'change';
+    const sideCountAttribute = overview.sides ? { sides: String(overview.sides.groups.length) } : {};
+    const attributes = { is: faultsText, ...sideCountAttribute };
     return [
       {
         type: 'link',
@@ -62,13 +63,13 @@ export class ViewChanges {
     return view.databases.flatMap((database) => {
       const { id, title, replicas } = database;
       const quorum = getQuorum(database);
-      const term = quorum.term === null ? {} : { term: String(quorum.term) };
+      const termAttribute = quorum.term === null ? {} : { term: String(quorum.term) };
       const createEvent = (action: string, attributes: Record<string, string>): EventDraft => ({
         type: 'database',
         action,
         actor_id: id,
         actor_name: title,
-        attributes: { database: id, ...term, ...attributes },
+        attributes: { database: id, ...termAttribute, ...attributes },
       });
       const events: EventDraft[] = [];
       if (quorum.state !== 'unknown' && database.traits.leaderless === true) {
@@ -78,14 +79,16 @@ export class ViewChanges {
         if (previousAction !== action) events.push(createEvent(action, {}));
       } else if (quorum.state !== 'unknown') {
         const isSplit = quorum.state === 'split';
-        const leader = isSplit ? quorum.leaders.join(', ') : (quorum.leader ?? '');
-        const was = this.#replaceLastValue(`leader ${id}`, leader);
-        const [leaderAction, noLeaderAction] = quorum.votes ? ['leader', 'no-leader'] : ['active', 'none-active'];
-        const hasChanged = was !== leader;
-        const hasLeader = leader !== '';
-        const isFirstValue = was === undefined;
-        if (hasChanged && isSplit) events.push(createEvent('split', { nodes: leader, was: was ?? '' }));
-        else if (hasChanged && hasLeader) events.push(createEvent(leaderAction, { node: leader, was: was ?? '' }));
+        const leaderNames = isSplit ? quorum.leaders.join(', ') : (quorum.leader ?? '');
+        const previousNames = this.#replaceLastValue(`leader ${id}`, leaderNames);
+        const { votes: hasElections } = quorum;
+        const [leaderAction, noLeaderAction] = hasElections ? ['leader', 'no-leader'] : ['active', 'none-active'];
+        const hasChanged = previousNames !== leaderNames;
+        const hasLeader = leaderNames !== '';
+        const isFirstValue = previousNames === undefined;
+        const was = previousNames ?? '';
+        if (hasChanged && isSplit) events.push(createEvent('split', { nodes: leaderNames, was }));
+        else if (hasChanged && hasLeader) events.push(createEvent(leaderAction, { node: leaderNames, was }));
         if (hasChanged && !hasLeader && !isFirstValue) events.push(createEvent(noLeaderAction, { was }));
       }
       if (quorum.term !== null) {
@@ -100,41 +103,38 @@ export class ViewChanges {
           events.push(createEvent('role', { node: replica.node, was, is: replica.role, ...replicaTerm }));
       }
       for (const replica of replicas) {
-        const is = getServerState(replica);
-        if (is === null) continue;
-        const was = this.#replaceLastValue(`server ${id} ${replica.node}`, is) ?? is;
-        if (was !== is) events.push(createEvent('server', { node: replica.node, was, is }));
+        const state = getServerState(replica);
+        if (state === null) continue;
+        const was = this.#replaceLastValue(`server ${id} ${replica.node}`, state);
+        if (was !== undefined && was !== state)
+          events.push(createEvent('server', { node: replica.node, was, is: state }));
       }
-      if (quorum.state !== 'unknown') events.push(...this.#diffVoters(id, new Set(quorum.members), createEvent));
+      if (quorum.state !== 'unknown') events.push(...this.#diffReplicaNodes(id, new Set(quorum.members), createEvent));
       return events;
     });
   }
 
-  /** Returns an event for each node that has joined or left the database with this id. */
-  #diffVoters(
-    id: string,
-    members: ReadonlySet<string>,
+  /** Returns an event for each node that has joined or left a database. */
+  #diffReplicaNodes(
+    databaseId: string,
+    nodes: ReadonlySet<string>,
     createEvent: (action: string, attributes: Record<string, string>) => EventDraft,
   ): readonly EventDraft[] {
-    const previousMembers = this.#voters.get(id);
-    this.#voters.set(id, members);
-    if (previousMembers === undefined) return [];
+    const previousNodes = this.#lastReplicaNodesByDatabase.get(databaseId);
+    this.#lastReplicaNodesByDatabase.set(databaseId, nodes);
+    if (previousNodes === undefined) return [];
     return [
-      ...[...members]
-        .filter((node) => !previousMembers.has(node))
-        .map((node) => createEvent('replica-added', { node })),
-      ...[...previousMembers]
-        .filter((node) => !members.has(node))
-        .map((node) => createEvent('replica-removed', { node })),
+      ...[...nodes].filter((node) => !previousNodes.has(node)).map((node) => createEvent('replica-added', { node })),
+      ...[...previousNodes].filter((node) => !nodes.has(node)).map((node) => createEvent('replica-removed', { node })),
     ];
   }
 
   /** Returns events for members that were added or removed, or whose role or status has changed. */
   #diffMembers(view: LabView): readonly EventDraft[] {
     if (!view.members.some((member) => member.answers)) return [];
-    const previousRoles = this.#members;
+    const previousRoles = this.#lastRoleByMember;
     const roles = new Map(view.members.map((member) => [member.name, member.role]));
-    this.#members = roles;
+    this.#lastRoleByMember = roles;
     const createEvent = (action: string, name: string, attributes: Record<string, string>): EventDraft => ({
       type: 'member',
       action,
@@ -151,10 +151,10 @@ export class ViewChanges {
     });
     if (previousRoles === null) return statusEvents;
     return [
-      ...[...roles].flatMap(([name, is]) => {
-        const was = previousRoles.get(name);
-        if (was === undefined) return [createEvent('added', name, { is })];
-        return was === is ? [] : [createEvent('role', name, { was, is })];
+      ...[...roles].flatMap(([name, role]) => {
+        const previousRole = previousRoles.get(name);
+        if (previousRole === undefined) return [createEvent('added', name, { is: role })];
+        return previousRole === role ? [] : [createEvent('role', name, { was: previousRole, is: role })];
       }),
       ...[...previousRoles.keys()].filter((name) => !roles.has(name)).map((name) => createEvent('removed', name, {})),
       ...statusEvents,
@@ -163,7 +163,7 @@ export class ViewChanges {
 
   /**
    * Returns events for the product's objects (entities), e.g. instances and virtual addresses. The action `on` means
-   * that an entity has moved to other nodes.
+   * that an entity has moved to other nodes. The first view only reports where the addresses are.
    */
   #diffEntities({ entities }: LabView): readonly EventDraft[] {
     if (entities?.answers !== true) return [];
@@ -171,7 +171,7 @@ export class ViewChanges {
     const currentEntities = new Map(
       entities.entities.map((entity) => {
         const key = `${entity.kind} ${entity.name}`;
-        // An unknown state is not a change.
+        // While an entity's state is unknown, its previous state is kept, so that no event results.
         return [key, { ...entity, state: entity.state ?? previousEntities?.get(key)?.state ?? null }];
       }),
     );
@@ -184,12 +184,12 @@ export class ViewChanges {
     }
     return [
       ...[...currentEntities].flatMap(([key, entity]) => {
-        const was = previousEntities.get(key);
-        if (was === undefined)
+        const previousEntity = previousEntities.get(key);
+        if (previousEntity === undefined)
           return [createEntityEvent('added', key, { is: entity.state ?? '', on: formatHolders(entity) })];
         return [
-          ...eventIfChanged('state', key, was.state ?? '', entity.state ?? ''),
-          ...eventIfChanged('on', key, formatHolders(was), formatHolders(entity)),
+          ...eventIfChanged('state', key, previousEntity.state ?? '', entity.state ?? ''),
+          ...eventIfChanged('on', key, formatHolders(previousEntity), formatHolders(entity)),
         ];
       }),
       ...[...previousEntities.keys()]
@@ -199,14 +199,16 @@ export class ViewChanges {
   }
 
   /** Returns events for OVN gateways that have moved or were removed. Both OVN databases must respond. */
-  #diffGateways({ logical }: LabView): readonly EventDraft[] {
-    if (!logical.nb.answers || !logical.sb.answers) return [];
-    const previousGateways = this.#gateways;
-    const currentGateways = new Map(logical.gateways?.map(({ port, node }) => [`gateway ${port}`, node ?? '']));
-    this.#gateways = currentGateways;
-    const movedGateways = [...currentGateways].filter(([key, is]) => is !== (previousGateways.get(key) ?? ''));
+  #diffGateways({ logical: logicalNetwork }: LabView): readonly EventDraft[] {
+    if (!logicalNetwork.nb.answers || !logicalNetwork.sb.answers) return [];
+    const previousGateways = this.#lastNodeByGateway;
+    const currentGateways = new Map(logicalNetwork.gateways?.map(({ port, node }) => [`gateway ${port}`, node ?? '']));
+    this.#lastNodeByGateway = currentGateways;
+    const movedGateways = [...currentGateways].filter(([key, node]) => node !== (previousGateways.get(key) ?? ''));
     return [
-      ...movedGateways.map(([key, is]) => createEntityEvent('on', key, { was: previousGateways.get(key) ?? '', is })),
+      ...movedGateways.map(([key, node]) =>
+        createEntityEvent('on', key, { was: previousGateways.get(key) ?? '', is: node }),
+      ),
       ...[...previousGateways.keys()]
         .filter((key) => !currentGateways.has(key))
         .map((key) => createEntityEvent('removed', key, {})),
@@ -216,8 +218,9 @@ export class ViewChanges {
   /** Returns events for nodes that stop or start responding. Starts and stops are reported by the engine. */
   #diffNodes(view: LabView): readonly EventDraft[] {
     return view.nodes.flatMap((node): readonly EventDraft[] => {
-      if (node.answers.observedAt === null) return [];
-      const state = node.answers.answers ? 'answers' : 'silent';
+      const { observedAt: lastResponseAt, answers: isResponding } = node.answers;
+      if (lastResponseAt === null) return [];
+      const state = isResponding ? 'answers' : 'silent';
       const was = this.#replaceLastValue(`node ${node.name}`, state);
       if (was === undefined || was === state) return [];
       return [{ type: 'node', action: state, actor_id: node.id, actor_name: node.name, attributes: {} }];
@@ -233,8 +236,8 @@ export class ViewChanges {
 }
 
 /**
- * Returns a server's state for events. Null before its first response, and while its node is not running, which the
- * engine reports.
+ * Returns a server's state for events. Null if the node has no replica, before the server's first response, and while
+ * the node is not running, which the engine reports.
  */
 function getServerState({ answers, asking, kind, observedAt }: Replica): string | null {
   if (kind === 'none' || observedAt === null || asking === true) return null;

@@ -7,7 +7,7 @@ import type { LabRequest, NextAction, Setting } from '../../../shared/model/requ
 export interface CurrentLab {
   /** The request with which the lab was deployed. */
   readonly request: LabRequest;
-  /** The nodes that the key `nodes` counts, in numerical order. */
+  /** The nodes that count towards the key `nodes` of a lab file, in numerical order. */
   readonly members: readonly string[];
   /** All actions from lab files that have run, both after the deploy and through `quorate apply`. */
   readonly actions: readonly NextAction[];
@@ -17,7 +17,9 @@ export interface CurrentLab {
 export interface ImmutableDifference {
   /** The key in the lab file, e.g. `settings.transport` or `then.2`. */
   readonly key: string;
+  /** The value in the existing lab. */
   readonly lab: Setting | null;
+  /** The value in the lab file. */
   readonly file: Setting | null;
 }
 
@@ -32,9 +34,7 @@ export interface LabFileDiff {
   readonly actions: readonly NextAction[];
 }
 
-/**
- * Returns the net number of nodes that these actions add. The key `nodes` of a lab file is the number before they run.
- */
+/** Returns the net number of nodes that these actions add. The key `nodes` of a lab file does not include them. */
 export const countNetAddedNodes = (actions: readonly NextAction[]): number =>
   actions.reduce((sum, action) => {
     if (action.do === memberActions.add.id) return sum + 1;
@@ -45,7 +45,7 @@ export const countNetAddedNodes = (actions: readonly NextAction[]): number =>
  * Compares an existing lab with a lab file. There are three kinds of difference:
  * - A changed recipe, memory limit, engine target, setting or past action requires a new lab.
  * - A different number of nodes adds or removes members.
- * - Further actions at the end of `then` are still to run.
+ * - Further follow-ups at the end of the file are still to run.
  * @param desired the lab file, with all its defaults filled in
  */
 export function diffLabAgainstFile(
@@ -53,14 +53,14 @@ export function diffLabAgainstFile(
   desired: LabRequest,
   info: RecipeInfo,
 ): LabFileDiff {
-  // The file's follow-up actions (`then`) must begin with those that have already run. The rest are still to run.
-  const { then = [] } = desired;
+  // The file's follow-ups must begin with the actions that have already run. The rest are still to run.
+  const { then: followUps = [] } = desired;
   // Settings are compared only if the recipe is the same.
   const comparedParameters = desired.recipe === request.recipe ? info.parameters : [];
   const getImmutableValues = (source: LabRequest): Readonly<Record<string, Setting>> => ({
     recipe: source.recipe,
     memoryMiB: source.memoryMiB,
-    // A file without an engine target (`on`) accepts the lab's present one.
+    // `on` is the engine target. A file without one accepts the lab's present one.
     on: source.on ?? request.on ?? '',
     vm: source.vm === true,
     // A lab deployed by an earlier version lacks the newer settings, so use their defaults.
@@ -71,32 +71,38 @@ export function diffLabAgainstFile(
       ]),
     ),
   });
-  const current = getImmutableValues(request);
-  const changedValues = Object.entries(getImmutableValues(desired)).flatMap(([key, file]) =>
-    current[key] === file ? [] : [{ key, lab: current[key] ?? null, file }],
+  const currentValues = getImmutableValues(request);
+  const changedValues = Object.entries(getImmutableValues(desired)).flatMap(([key, fileValue]) =>
+    currentValues[key] === fileValue ? [] : [{ key, lab: currentValues[key] ?? null, file: fileValue }],
   );
-  const changedActions = actions.flatMap((done, index) => {
-    const inFile = then[index];
-    if (inFile !== undefined && isSameAction(done, inFile)) return [];
-    const lineInFile = inFile === undefined ? null : formatActionLine(inFile);
-    return [{ key: `then.${index}`, lab: formatActionLine(done), file: lineInFile }];
+  const changedActions = actions.flatMap((pastAction, index) => {
+    const fileAction = followUps[index];
+    if (fileAction !== undefined && isSameAction(pastAction, fileAction)) return [];
+    const lineInFile = fileAction === undefined ? null : formatActionLine(fileAction);
+    return [{ key: `then.${index}`, lab: formatActionLine(pastAction), file: lineInFile }];
   });
   // The actions that have already run may have added or removed nodes.
-  const targetNodeCount = desired.nodes + countNetAddedNodes(then.slice(0, actions.length));
+  const targetNodeCount = desired.nodes + countNetAddedNodes(followUps.slice(0, actions.length));
   return {
     needsReplace: [...changedValues, ...changedActions],
     add: Math.max(0, targetNodeCount - members.length),
     remove: members.slice(targetNodeCount).toReversed(),
-    actions: then.slice(actions.length),
+    actions: followUps.slice(actions.length),
   };
 }
 
 /**
- * Whether an action that has run matches one in the lab file. Only the settings that it ran with are compared, because
- * a later version may have added more.
+ * Whether an action that has run matches one in the lab file. The file's action may have further settings, because a
+ * later version of Quorate may have added them.
  */
-const isSameAction = (done: NextAction, inFile: NextAction): boolean =>
-  done.do === inFile.do && done.on === inFile.on && isDeepStrictEqual({ ...inFile.with, ...done.with }, inFile.with);
+const isSameAction = (pastAction: NextAction, fileAction: NextAction): boolean =>
+  pastAction.do === fileAction.do &&
+  pastAction.on === fileAction.on &&
+  includesSettings(fileAction.with, pastAction.with);
+
+/** Whether `settings` has every entry of `subset`. */
+const includesSettings = (settings: NextAction['with'], subset: NextAction['with']): boolean =>
+  isDeepStrictEqual({ ...settings, ...subset }, settings);
 
 /** Formats an action on one line, e.g. `max-voters value=5` or `evacuate node-2`. */
 export const formatActionLine = (action: NextAction): string =>

@@ -16,11 +16,16 @@ export interface ContainerEngineSetup {
 }
 
 /**
- * Lists the features that a Docker or Podman engine with this configuration does not support, each with a reason and a
- * fix. In each entry, `abilities` names what the engine cannot do, e.g. `pause`.
+ * Lists the features that a Docker or Podman engine with this configuration does not support, each with a reason and,
+ * if there is one, a command that fixes it.
  */
 export function listUnsupportedFeatures(setup: ContainerEngineSetup): readonly UnsupportedFeature[] {
-  return [...checkTun(setup), ...checkCgroups(setup), ...checkRuncVersion(setup), ...checkRootless(setup)];
+  return [
+    ...listTunProblems(setup),
+    ...listCgroupProblems(setup),
+    ...listRuncProblems(setup),
+    ...listRootlessProblems(setup),
+  ];
 }
 
 /** Checks whether this user can open the tun device. Returns the problem, or null if there is none. */
@@ -47,8 +52,8 @@ export const detectIpv6Problems = (path = '/proc/sys/net/ipv6'): Promise<readonl
     ],
   );
 
-/** A rootless engine connects its networks through pasta or slirp4netns, which need a tap device. */
-function checkTun({ title, tun }: ContainerEngineSetup): readonly UnsupportedFeature[] {
+/** A rootless engine connects its networks through pasta or slirp4netns, which need /dev/net/tun. */
+function listTunProblems({ title, tun }: ContainerEngineSetup): readonly UnsupportedFeature[] {
   if (tun === null) return [];
   return [
     {
@@ -63,7 +68,7 @@ function checkTun({ title, tun }: ContainerEngineSetup): readonly UnsupportedFea
 /**
  * Reports an engine whose containers get no cgroups at all, or else the resource limits whose controller is missing.
  */
-function checkCgroups({
+function listCgroupProblems({
   title,
   rootless,
   hasCgroups,
@@ -98,11 +103,10 @@ function checkCgroups({
 }
 
 /**
- * Reports runc 1.3 and later as incompatible with nodes that change their network settings (the ability
- * `net-settings`). For such nodes, Podman masks the host's kernel settings (`docker/needs.ts`), but these versions of
- * runc need to read /proc/sys/kernel/cap_last_cap after the masking.
+ * Reports runc 1.3 and later as incompatible with nodes that change their network settings. For such nodes, Podman
+ * hides /proc/sys/kernel (see `docker/needs.ts`), but these versions of runc still need to read a file in it.
  */
-function checkRuncVersion({ runtime }: ContainerEngineSetup): readonly UnsupportedFeature[] {
+function listRuncProblems({ runtime }: ContainerEngineSetup): readonly UnsupportedFeature[] {
   const [, major = '0', minor = '0'] = /^runc version (\d+)\.(\d+)/.exec(runtime) ?? [];
   // Any other runtime counts as version 0.0.
   const isUnaffected = Number(major) < 1 || (Number(major) === 1 && Number(minor) < 3);
@@ -117,7 +121,7 @@ function checkRuncVersion({ runtime }: ContainerEngineSetup): readonly Unsupport
   ];
 }
 
-function checkRootless({ title, rootless }: ContainerEngineSetup): readonly UnsupportedFeature[] {
+function listRootlessProblems({ title, rootless }: ContainerEngineSetup): readonly UnsupportedFeature[] {
   if (!rootless) return [];
   return [
     {

@@ -9,8 +9,8 @@ export const listIncusTargets: TargetSource = async (host: HostEnvironment) =>
 
 function createIncusTarget(remote: IncusRemote): EngineTarget {
   const target = { name: `incus:${remote.name}`, title: `Incus cluster ${remote.name}` };
-  const connect: EngineTarget['connect'] = async (containers) => {
-    const engine = createIncusEngine(remote, containers);
+  const connect: EngineTarget['connect'] = async (localImages) => {
+    const engine = createIncusEngine(remote, localImages);
     const health = await engine.health();
     const close = () => {
       engine.close();

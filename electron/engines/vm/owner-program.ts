@@ -7,25 +7,25 @@ export interface OwnerVersion {
   /** A hash that is equal for all copies of one build. Empty for an owner of Quorate 0.1.0. */
   readonly build: string;
   /**
-   * When the program file was installed. For a file in the desktop app's archive, Electron reports the start of the
-   * calling process instead.
+   * When the program file was installed. For a file inside the desktop app's archive, Electron has no such time, and
+   * gives the time at which the app was started.
    */
   readonly builtAt: number;
 }
 
 /**
  * Computes the version of an owner program.
- * @param kit the folder of the boot kit. It is part of the version, because an owner uses one kit for all new nodes
+ * @param bootKitFolder its name is part of the version, because an owner boots all new nodes with the same kit
  */
-export async function readOwnerVersion(program: string, kit: string): Promise<OwnerVersion> {
+export async function readOwnerVersion(programPath: string, bootKitFolder: string): Promise<OwnerVersion> {
   // `mtimeMs` would not work, because npm gives the files of all packages the same modification time.
-  const [{ ctimeMs: builtAt }, content] = await Promise.all([stat(program), readFile(program)]);
-  return { build: createHash('sha256').update(basename(kit)).update(content).digest('hex'), builtAt };
+  const [{ ctimeMs: builtAt }, content] = await Promise.all([stat(programPath), readFile(programPath)]);
+  return { build: createHash('sha256').update(basename(bootKitFolder)).update(content).digest('hex'), builtAt };
 }
 
 /**
- * Checks whether the running owner should be replaced. Only a different and older build is, so that two versions of
- * Quorate do not keep replacing each other's owner.
+ * Whether the running owner should be replaced. That requires a build that is both different and older, so that two
+ * versions of Quorate do not keep replacing each other's owner.
  */
 export const isOwnerOutdated = (running: OwnerVersion, installed: OwnerVersion): boolean =>
   running.build !== installed.build && running.builtAt < installed.builtAt;

@@ -7,11 +7,11 @@ import type { RollbackFailure } from './trial.ts';
 import type { Cancellable } from './condition-waiter.ts';
 
 /**
- * Runs one part of a lab's rollback. A failure is added to `TrialSubject.cleanupFailures` under the heading `what`, and
- * does not stop the later parts.
+ * Runs one part of a lab's rollback. A failure is added to `TrialSubject.cleanupFailures`, and does not stop the later
+ * parts.
  * @returns whether the part succeeded
  */
-export type RollbackAttempt = (what: string, part: () => Promise<unknown>) => Promise<boolean>;
+export type RollbackAttempt = (failureSummary: string, part: () => Promise<unknown>) => Promise<boolean>;
 
 /**
  * The lab and the test clients that {@link runTrial} works on: a `Trial` in a user's lab, or the equivalent in
@@ -21,13 +21,13 @@ export interface TrialSubject {
   /** The failures of the rollback: what is left to clean up. */
   readonly cleanupFailures: RollbackFailure[];
   /**
-   * Stores the record from which `quorate finish` can roll back. Absent for a lab that only exists for its trials,
-   * which has one record for its whole life.
+   * Stores the record from which `quorate finish` can roll back if this process is killed. Absent for a lab that is
+   * deployed only for trials, since such a lab has one record for its whole life.
    */
   begin?(): Promise<void>;
   /**
    * Stops the clients and waits for their pending writes.
-   * @returns false if the lab is gone, together with the faults and rows
+   * @returns whether the lab still exists. If not, there is nothing to roll back
    */
   stopClients(): Promise<boolean>;
   /** Deletes the rows that the clients wrote. @throws LabError if some may remain */
@@ -48,18 +48,17 @@ export interface TrialPlan {
   schedule(): Promise<void>;
   /**
    * Ends the faults, after the clients have stopped.
-   * @param isComplete whether the schedule has run to its end
-   * @returns false if faults remain for `quorate finish` to end
+   * @returns whether all faults have ended. Any others are left to `quorate finish`
    */
-  undo(attempt: RollbackAttempt, isComplete: boolean): Promise<boolean>;
+  undo(attempt: RollbackAttempt, isScheduleComplete: boolean): Promise<boolean>;
   /** Compares the rows with the write history, before the rows are removed. */
   check?(): Promise<void>;
   /**
-   * Returns true if remaining rows need no `quorate finish`: the lab stays broken on purpose, and the next trial
-   * removes them.
+   * Whether the rollback counts as complete even if rows remain. That is so if the lab stays broken on purpose; the
+   * next trial then removes the rows.
    */
   mayLeaveRows?(): boolean;
-  /** Returns false if there are no rows to remove, e.g. because the lab's data is about to be replaced. */
+  /** Returns false if the rows need no removal, e.g. because the lab's data is about to be replaced. */
   shouldRemoveRows?(): boolean;
   /**
    * Replaces the default removal, for trials with clients other than `Trial.clients`.
@@ -71,17 +70,17 @@ export interface TrialPlan {
 /**
  * Runs a trial's schedule, and then rolls its lab back, even after a failure or a cancellation. If this process is
  * killed, `quorate finish` does the rollback. `trial.cleanupFailures` lists what could not be rolled back.
- * @throws LabError 'lab/busy' before anything is changed; the error of the schedule
+ * @throws LabError 'lab/busy' before anything is changed, or else the error of the schedule
  */
 export async function runTrial(stage: TrialSteps, trial: TrialSubject, plan: TrialPlan): Promise<void> {
-  let isComplete = false;
+  let isScheduleComplete = false;
   try {
     await trial.begin?.();
     try {
       await plan.schedule();
-      isComplete = true;
+      isScheduleComplete = true;
     } finally {
-      await stage.runUncancellable(() => rollBack(stage, trial, plan, isComplete));
+      await stage.runUncancellable(() => rollBack(stage, trial, plan, isScheduleComplete));
     }
   } finally {
     trial.close?.();
@@ -89,19 +88,24 @@ export async function runTrial(stage: TrialSteps, trial: TrialSubject, plan: Tri
 }
 
 /**
- * Stops the clients, ends the faults, checks the rows, removes them, and closes the trial's record. A part that fails
- * is added to `trial.cleanupFailures`, and the later parts still run.
+ * Stops the clients, ends the faults, checks the rows, removes them, and finishes the rollback record. A part that
+ * fails is added to `trial.cleanupFailures`, and the later parts still run.
  */
-async function rollBack(stage: TrialSteps, trial: TrialSubject, plan: TrialPlan, isComplete: boolean): Promise<void> {
+async function rollBack(
+  stage: TrialSteps,
+  trial: TrialSubject,
+  plan: TrialPlan,
+  isScheduleComplete: boolean,
+): Promise<void> {
   const attempt = (
-    what: string,
+    failureSummary: string,
     part: () => Promise<unknown>,
     extraFields: Pick<RollbackFailure, 'isRowRemoval'> = {},
   ) =>
     part().then(
       () => true,
       (error: unknown) => {
-        trial.cleanupFailures.push({ summary: what, error: toWireError(error), ...extraFields });
+        trial.cleanupFailures.push({ summary: failureSummary, error: toWireError(error), ...extraFields });
         return false;
       },
     );
@@ -110,12 +114,12 @@ async function rollBack(stage: TrialSteps, trial: TrialSubject, plan: TrialPlan,
   // Stop the clients first, because ending a fault could let a pending write succeed.
   const labExists = await trial.stopClients();
   if (!labExists) return trial.end?.(/* isRolledBack */ true);
-  const areFaultsEnded = await plan.undo(attempt, isComplete);
+  const areFaultsEnded = await plan.undo(attempt, isScheduleComplete);
   if (plan.check !== undefined) await attempt('The rows could not be read', plan.check.bind(plan));
-  const hasNoRows = plan.shouldRemoveRows?.() === false;
-  const areRowsRemoved =
-    hasNoRows || (await attempt('Rows of the clients may be left', removeRows, { isRowRemoval: true }));
-  const isRolledBack = areFaultsEnded && (areRowsRemoved || plan.mayLeaveRows?.() === true);
+  const skipsRowRemoval = plan.shouldRemoveRows?.() === false;
+  const areRowsDealtWith =
+    skipsRowRemoval || (await attempt('Rows of the clients may be left', removeRows, { isRowRemoval: true }));
+  const isRolledBack = areFaultsEnded && (areRowsDealtWith || plan.mayLeaveRows?.() === true);
   await trial.end?.(isRolledBack);
 }
 

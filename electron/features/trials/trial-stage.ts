@@ -8,16 +8,21 @@ import type { Step, StepOf, StepTaskContext } from '../../core/steps/step.ts';
 /** A generous timeout for steps that enforce their own, shorter timeouts. */
 const outerTimeoutMs = 900_000;
 
-type Work = StepOf<'work'>;
+type WorkStep = StepOf<'work'>;
 
-/** Wraps a function as a step. @param lines the commands that the function will run, for display */
-export const workStep = (id: string, title: string, run: Work['run'], lines: Work['lines'] = []): Step => ({
+/** Wraps a function as a step. @param commandLines the commands that the function will run, for display */
+export const workStep = (
+  id: string,
+  title: string,
+  work: WorkStep['run'],
+  commandLines: WorkStep['lines'] = [],
+): Step => ({
   kind: 'work',
   id,
   title,
   timeout: outerTimeoutMs,
-  lines,
-  run,
+  lines: commandLines,
+  run: work,
 });
 
 /**
@@ -36,7 +41,7 @@ export class TrialStage {
 
   /**
    * Adds steps to the run and executes them. Duplicate step ids get a prefix.
-   * @param whole if true, a cancellation waits until the steps have finished
+   * @param mustFinish if true, a cancellation waits until the steps have finished
    * @throws LabError
    */
   async run(steps: readonly Step[], { whole = false } = {}): Promise<void> {
@@ -46,16 +51,16 @@ export class TrialStage {
       this.#usedStepIds.add(id);
       return { ...step, id };
     });
-    const mustFinish = whole || this.#isUncancellable;
-    await (mustFinish ? this.conductor.finish(uniqueSteps) : this.conductor.run(uniqueSteps));
+    const defersCancellation = whole || this.#isUncancellable;
+    await (defersCancellation ? this.conductor.finish(uniqueSteps) : this.conductor.run(uniqueSteps));
   }
 
   /** Runs a function as one step. @throws LabError */
-  async runStep<T>(id: string, title: string, run: (...args: Parameters<Work['run']>) => Promise<T>): Promise<T> {
+  async runStep<T>(id: string, title: string, work: (...args: Parameters<WorkStep['run']>) => Promise<T>): Promise<T> {
     // A step returns nothing, so pass its one result out through an array.
     const results: T[] = [];
     const step = workStep(id, title, async (...args) => {
-      results.push(await run(...args));
+      results.push(await work(...args));
     });
     await this.run([step]);
     return results[0] as T;
@@ -84,17 +89,17 @@ export class TrialStage {
    */
   async waitForView(timeoutMs: number, unmet: (view: LabView) => string | null): Promise<LabView> {
     let latestView = await this.inspectLab();
-    const wait = { timeout: this.scaleTimeout(timeoutMs), signal: new AbortController().signal };
+    const waitOptions = { timeout: this.scaleTimeout(timeoutMs), signal: new AbortController().signal };
     const rememberAndCheck = (view: LabView) => {
       latestView = view;
       return unmet(view);
     };
-    await this.deps.labs.waitFor(this.lab, rememberAndCheck, wait);
+    await this.deps.labs.waitFor(this.lab, rememberAndCheck, waitOptions);
     return latestView;
   }
 
   /**
-   * Waits until `unmet` returns null, and meanwhile shows its text as the step's note.
+   * Waits until `unmet` returns null, and meanwhile shows its text as the step's progress.
    * @returns null on success, or the last text of `unmet` on timeout
    */
   async waitFor(

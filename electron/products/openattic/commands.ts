@@ -8,7 +8,7 @@ export const openatticDatabaseName = 'openattic';
 
 /** The file with a host's connection settings for the shared database. */
 export const databaseIni = '/etc/openattic/database.ini';
-const passwordCapture = 'database-password';
+const passwordCaptureName = 'database-password';
 
 /**
  * Builds `oaconfig install`, which sets up a host: steps 1 and 4 of openATTIC's guide "Installing a multi-node system".
@@ -18,16 +18,16 @@ export const installOpenattic = (node: string): NodeCommand => on(node, 'oaconfi
 /** Step 2 of the guide: captures the database password on the first host. */
 export const readOpenatticPassword = (node: string): NodeCommand => ({
   ...on(node, 'sed', '-n', 's/^password *= *//p', databaseIni),
-  capture: { name: passwordCapture, secret: true },
+  capture: { name: passwordCaptureName, secret: true },
 });
 
-/** Step 2 of the guide: writes the `database.ini` of an additional host, pointing to the database on `host`. */
-export const writeDatabaseIni = (node: string, host: string): NodeCommand => ({
+/** Step 2 of the guide: writes the `database.ini` of an additional host, with the captured password. */
+export const writeDatabaseIni = (node: string, databaseHost: string): NodeCommand => ({
   ...on(node, 'tee', databaseIni),
   stdin: [
     '[default]\nengine   = django.db.backends.postgresql_psycopg2\nname     = openattic\nuser     = openattic\npassword = ',
-    { captured: passwordCapture },
-    `\nhost     = ${host}\nport     =`,
+    { captured: passwordCaptureName },
+    `\nhost     = ${databaseHost}\nport     =`,
   ],
 });
 
@@ -48,7 +48,7 @@ export const pointHostToDatabase = (node: string, primary: string): NodeCommand 
  * Builds the commands that edit a PostgreSQL configuration file with `sed` and print the difference. `diff` exits with
  * 1 if the files differ, which is no failure here.
  */
-const editConfigFile = (node: string, file: string, expression: string): readonly NodeCommand[] => {
+const editConfigFileCommands = (node: string, file: string, expression: string): readonly NodeCommand[] => {
   const path = `${postgresConfigFolder}/${file}`;
   return [
     on(node, 'sed', '-i.before', expression, path),
@@ -58,7 +58,7 @@ const editConfigFile = (node: string, file: string, expression: string): readonl
 
 /** Step 3 of the guide: makes PostgreSQL listen on the host's address. */
 export const setListenAddress = (node: string, address: string): readonly NodeCommand[] =>
-  editConfigFile(
+  editConfigFileCommands(
     node,
     'postgresql.conf',
     `s/^#listen_addresses = 'localhost'/listen_addresses = 'localhost, ${address}'/`,
@@ -70,7 +70,7 @@ export const setListenAddress = (node: string, address: string): readonly NodeCo
  */
 export const allowHosts = (node: string, addresses: readonly string[]): readonly NodeCommand[] => {
   const lines = addresses.map((address) => `host    openattic       openattic       ${`${address}/32`.padEnd(24)}md5`);
-  return editConfigFile(node, 'pg_hba.conf', `/^# IPv4 local connections:/a ${lines.join('\\n')}`);
+  return editConfigFileCommands(node, 'pg_hba.conf', `/^# IPv4 local connections:/a ${lines.join('\\n')}`);
 };
 
 export const restartPostgres = (node: string): NodeCommand => on(node, 'systemctl', 'restart', 'postgresql');

@@ -8,10 +8,7 @@ import { measuredWords } from '../words/measured.ts';
 const words = drillWords.drill;
 const { measured } = measuredWords;
 
-/**
- * A row in the drill card's list of events, which are called laps, as on a stopwatch. The event has happened, or is
- * still expected.
- */
+/** A row in the drill card's list of events. The event has happened, or is still expected. */
 export interface LapRow {
   readonly id: string;
   readonly mark: MarkKind;
@@ -35,20 +32,21 @@ export function getDrillStopwatch(
   now: number,
   isOver = false,
 ): { readonly time: string; readonly note: string } {
-  const { at: faultAt, outcome, stoppedAt, fault, target, writes } = drill;
+  const { at: faultAt, outcome, stoppedAt: cancelledAt, fault, target, writes } = drill;
   if (faultAt === null) return { time: formatPreciseDuration(0), note: isOver ? words.neverBegun : words.before };
-  if (stoppedAt !== undefined) return { time: formatPreciseDuration(stoppedAt - faultAt), note: words.stopped };
-  // The drill is still measuring, or has timed out (`limit`).
-  if (outcome === null || outcome === 'limit') {
-    const end = outcome === null ? now : faultAt + getLastWriteMs(drill);
-    const since = words.since[fault](target.node);
+  if (cancelledAt !== undefined) return { time: formatPreciseDuration(cancelledAt - faultAt), note: words.stopped };
+  const isMeasuring = outcome === null;
+  const hasTimedOut = outcome === 'limit';
+  if (isMeasuring || hasTimedOut) {
+    const endAt = isMeasuring ? now : faultAt + getLastWriteMs(drill);
+    const sinceFaultText = words.since[fault](target.node);
     return {
-      time: formatPreciseDuration(end - faultAt),
-      note: outcome === null ? since : `${since}, ${words.ended.limit}`,
+      time: formatPreciseDuration(endAt - faultAt),
+      note: isMeasuring ? sinceFaultText : `${sinceFaultText}, ${words.ended.limit}`,
     };
   }
-  // Name both ends of the gap in writes. The gap begins at the last successful write, not at the fault, so its length
-  // would otherwise seem to contradict the time of the first write after the fault.
+  // Name both ends of the gap in writes. The gap begins at the last successful write, which can be before the fault, so
+  // its length can exceed the time from the fault to the first write.
   const [lastWrite, firstWrite] = [findDrillEvent(drill, 'last-write'), findDrillEvent(drill, 'first-write')];
   const gapEndsText =
     lastWrite === undefined || firstWrite === undefined
@@ -58,8 +56,8 @@ export function getDrillStopwatch(
 }
 
 /** Whether the stopwatch is running: from the fault until there is an outcome, or the drill is cancelled. */
-export function isDrillMeasuring({ at, outcome, stoppedAt }: DrillView): boolean {
-  return at !== null && outcome === null && stoppedAt === undefined;
+export function isDrillMeasuring({ at: faultAt, outcome, stoppedAt: cancelledAt }: DrillView): boolean {
+  return faultAt !== null && outcome === null && cancelledAt === undefined;
 }
 
 /**
@@ -69,26 +67,30 @@ export function isDrillMeasuring({ at, outcome, stoppedAt }: DrillView): boolean
  * - `calm`: the cluster becoming stable, if no write has failed
  */
 export function listLapRows(drill: DrillView): readonly LapRow[] {
-  const pastRows = drill.laps.map(({ id, title, ms }): LapRow => ({
+  const { laps: pastEvents } = drill;
+  const pastRows = pastEvents.map(({ id, title, ms }): LapRow => ({
     id,
     mark: 'ok',
     title,
     time: formatFaultOffset(ms),
   }));
   if (!isDrillMeasuring(drill)) return pastRows;
-  // A tick is one write of the canary: `ms` is when it was sent, relative to the fault, and `took` is its duration.
-  const hasFailedSinceFault = drill.canary.ticks.some(({ ms, took, ok }) => ok === false && ms + (took ?? 0) >= 0);
-  const isLeaderExpected = drill.target.led && findDrillEvent(drill, 'leader') === undefined;
+  // A write counts if it ended after the fault, even if it was sent before.
+  const hasFailedSinceFault = listWriteSamples(drill).some(
+    ({ ms: sentAfterFaultMs, took: durationMs, ok }) => ok === false && sentAfterFaultMs + (durationMs ?? 0) >= 0,
+  );
+  const wasTargetLeader = drill.target.led;
+  const isLeaderExpected = wasTargetLeader && findDrillEvent(drill, 'leader') === undefined;
   const isWriteExpected = hasFailedSinceFault && findDrillEvent(drill, 'first-write') === undefined;
-  // Pairs of id and title. The first is the event that the drill is waiting for now.
+  // The first is the event that the drill is waiting for now.
   const expectedEvents = [
-    ...(isLeaderExpected ? [['leader', words.expected.leader]] : []),
-    ...(isWriteExpected ? [['first-write', words.expected.write]] : []),
-    ...(hasFailedSinceFault ? [] : [['calm', words.expected.calm]]),
-  ] as const;
+    ...(isLeaderExpected ? [{ id: 'leader', title: words.expected.leader }] : []),
+    ...(isWriteExpected ? [{ id: 'first-write', title: words.expected.write }] : []),
+    ...(hasFailedSinceFault ? [] : [{ id: 'calm', title: words.expected.calm }]),
+  ];
   return [
     ...pastRows,
-    ...expectedEvents.map(([id = '', title = ''], index): LapRow => ({
+    ...expectedEvents.map(({ id, title }, index): LapRow => ({
       id: `expected ${id}`,
       mark: index === 0 ? 'run' : 'todo',
       title,
@@ -107,13 +109,18 @@ export function formatFaultOffset(ms: number): string {
 }
 
 /** Returns when the last write was sent, in milliseconds after the fault. Reads and pings stop at the same time. */
-function getLastWriteMs({ canary }: DrillView): number {
-  return canary.ticks.at(-1)?.ms ?? 0;
+function getLastWriteMs(drill: DrillView): number {
+  return listWriteSamples(drill).at(-1)?.ms ?? 0;
+}
+
+/** Lists the canary's writes, oldest first. The `ok` of a write is null until it completes. */
+function listWriteSamples({ canary }: DrillView): readonly DrillSample[] {
+  return canary.ticks;
 }
 
 /**
- * Builds the drill card's facts on what worked: reads, writes, lost writes and pings. `note` says which time they apply
- * to: now, or until the drill stopped writing.
+ * Builds the drill card's facts on what worked: reads, writes, lost writes and pings. The `note` says which time they
+ * apply to: now, or the time until the drill's last write.
  */
 export function buildDrillFacts(drill: DrillView): { title: string; note: string; facts: readonly Fact[] } {
   const { at: faultAt, path: pings, writes } = drill;
@@ -153,13 +160,10 @@ function describeReads(reads: readonly ReadState[]): string {
   return texts.length === 0 ? words.unread : texts.join('; ');
 }
 
-/**
- * Describes whether writes work. They count as failing if a completed write follows the last successful one. A tick is
- * one write of the canary, and its `ok` is null until the write completes.
- */
+/** Describes whether writes work. They count as failing if the most recent completed write has failed. */
 export function describeDrillWrites(drill: DrillView): { readonly text: string; readonly fails: boolean } {
-  const { at: faultAt, canary, writes } = drill;
-  const completedWrites = canary.ticks.filter(({ ok }) => ok !== null);
+  const { at: faultAt, writes } = drill;
+  const completedWrites = listWriteSamples(drill).filter(({ ok }) => ok !== null);
   const lastSuccessIndex = completedWrites.findLastIndex(({ ok }) => ok === true);
   const firstFailure: DrillSample | undefined = completedWrites[lastSuccessIndex + 1];
   if (firstFailure === undefined || faultAt === null)

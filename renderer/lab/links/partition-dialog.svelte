@@ -35,9 +35,9 @@
      * The partition with which the dialog opens. With the shape `groups`, only its first group counts: all other
      * members go on the second side.
      */
-    asked: Partition;
+    initialPartition: Partition;
   }
-  let { view, asked }: Props = $props();
+  let { view, initialPartition }: Props = $props();
 
   const links = getLinks();
   const words = labWords.links.partition;
@@ -45,35 +45,36 @@
   const failure = new InlineFailure();
   const members = $derived(view.nodes.filter(({ auxiliary }) => auxiliary === undefined).map(({ name }) => name));
 
-  const initial = untrack(() => {
-    // Resolve the leader to a node name, so that the applied partition matches the forecast even if another node leads
-    // by then.
-    const presetNode = 'node' in asked ? asked.node : undefined;
+  const initialForm = untrack(() => {
+    // The default node is the current leader. It is fixed by name, so that the applied partition matches the forecast
+    // even if another node leads by then.
+    const presetNode = 'node' in initialPartition ? initialPartition.node : undefined;
     const node = presetNode ?? listDatabaseLeaders(view)[0]?.node ?? members[0] ?? '';
-    const [presetGroup = []] = asked.shape === 'groups' ? asked.groups : [];
+    const [presetGroup = []] = initialPartition.shape === 'groups' ? initialPartition.groups : [];
     const firstGroup = presetGroup.length > 0 ? presetGroup : [node];
     // The nodes of the first group are on side 0, and all other members on side 1.
     const sides = [...members, ...firstGroup].map((name) => [name, firstGroup.includes(name) ? 0 : 1] as const);
-    return { shape: asked.shape, node, sides: Object.fromEntries<number | undefined>(sides) };
+    return { shape: initialPartition.shape, node, sides: Object.fromEntries<number | undefined>(sides) };
   });
-  let shape = $state(initial.shape);
-  let node = $state(initial.node);
-  let sides = $state(initial.sides);
+  let shape = $state(initialForm.shape);
+  let node = $state(initialForm.node);
+  let sideByNode = $state(initialForm.sides);
   const scopeForm = $state<ScopeForm>({ network: '', seconds: '' });
   const scope = $derived(parseScopeForm(scopeForm));
   let cancelButton = $state<HTMLButtonElement | null>(null);
 
   /** Builds a partition of this shape from the node and the sides that are chosen in the form. */
-  function buildPartition(kind: Partition['shape']): Partition {
-    if (kind !== 'groups') return kind === 'ring' ? { shape: kind } : { shape: kind, node };
-    const names = view.nodes.map(({ name }) => name);
-    // There are at most as many sides as nodes, so the indices of `names` serve as the numbers of the sides.
-    const groups = names.map((_name, side) => names.filter((name) => sides[name] === side));
-    return { shape: kind, groups: groups.filter((group) => group.length > 0) };
+  function buildPartition(partitionShape: Partition['shape']): Partition {
+    if (partitionShape !== 'groups')
+      return partitionShape === 'ring' ? { shape: partitionShape } : { shape: partitionShape, node };
+    const nodeNames = view.nodes.map(({ name }) => name);
+    // There are at most as many sides as nodes, so the indices of `nodeNames` serve as the numbers of the sides.
+    const groups = nodeNames.map((_name, side) => nodeNames.filter((name) => sideByNode[name] === side));
+    return { shape: partitionShape, groups: groups.filter((group) => group.length > 0) };
   }
 
   /** Plans a partition's cuts, or returns the reason why it is impossible. */
-  function tryPlan(partition: Partition): PlannedPartition | string {
+  function planOrExplain(partition: Partition): PlannedPartition | string {
     if (partition.shape === 'groups' && partition.groups.length < 2) return words.oneSide;
     try {
       return planPartition(view, partition);
@@ -85,12 +86,13 @@
   /** Returns the sentences that predict the effect of the planned cuts on the chosen network. */
   function getForecast({ links: cuts }: PlannedPartition): readonly string[] {
     const { network } = scope;
-    return forecastLinkFaults(view, network === '' ? cuts : cuts.map((cut) => ({ ...cut, network })), 'partition');
+    const cutsAllNetworks = network === '';
+    return forecastLinkFaults(view, cutsAllNetworks ? cuts : cuts.map((cut) => ({ ...cut, network })), 'partition');
   }
 
   const partition = $derived(buildPartition(shape));
   /** The planned cuts, or a string with the reason why the partition cannot be applied. */
-  const plan = $derived(findScopeError(scopeForm) ?? tryPlan(partition));
+  const planOrError = $derived(findScopeError(scopeForm) ?? planOrExplain(partition));
   const close = () => (links.dialog = null);
 
   async function apply(): Promise<void> {
@@ -109,19 +111,19 @@
           edited.
         -->
         {@const [title, note] = words.shapes[shapeOption]}
-        {@const optionPlan = shapeOption === 'groups' ? null : tryPlan(buildPartition(shapeOption))}
+        {@const optionPlanOrError = shapeOption === 'groups' ? null : planOrExplain(buildPartition(shapeOption))}
         <Choice
           group="shape"
           {title}
-          note={typeof optionPlan === 'string' ? optionPlan : note}
+          note={typeof optionPlanOrError === 'string' ? optionPlanOrError : note}
           checked={shape === shapeOption}
-          disabled={typeof optionPlan === 'string'}
+          disabled={typeof optionPlanOrError === 'string'}
           onChoose={() => (shape = shapeOption)}
         />
       {/each}
     </div>
     <div class="details">
-      {#if shape === 'groups'}<SidePicker nodes={view.nodes} bind:sides />{/if}
+      {#if shape === 'groups'}<SidePicker nodes={view.nodes} bind:sides={sideByNode} />{/if}
       <div class="fields">
         {#if shape !== 'groups' && shape !== 'ring'}
           <Entry title={words.node} wide>
@@ -136,16 +138,16 @@
         <ScopeFields networks={view.networks} bind:network={scopeForm.network} bind:seconds={scopeForm.seconds} />
       </div>
       <section aria-label={words.forecast} aria-live="polite">
-        {#if typeof plan === 'string'}
-          <p class="c-warn">{plan}</p>
+        {#if typeof planOrError === 'string'}
+          <p class="c-warn">{planOrError}</p>
         {:else}
-          <h3><RichText text={plan.title} /></h3>
-          {#each getForecast(plan) as sentence (sentence)}
+          <h3><RichText text={planOrError.title} /></h3>
+          {#each getForecast(planOrError) as sentence (sentence)}
             <p><RichText text={labWords.side.sentence(sentence)} /></p>
           {/each}
         {/if}
       </section>
-      {#if typeof plan !== 'string'}<Preview
+      {#if typeof planOrError !== 'string'}<Preview
           command={formatPartitionCommand(view.name, partition, scope)}
           input={buildPartitionCallInput(view.name, partition, scope)}
           failure={failure.error?.message}
@@ -162,7 +164,7 @@
     </Button>
     <Button
       kind="danger-primary"
-      disabled={typeof plan === 'string'}
+      disabled={typeof planOrError === 'string'}
       busy={links.isChanging}
       onclick={() => void apply()}
     >

@@ -5,8 +5,8 @@ import { writingWords as words } from '../writing/words.ts';
 import type { TimeRange } from './write-ticks.ts';
 
 /**
- * A lane (a row of the flight recorder) with Keep writing's writes on one side of a partition. The first lane also has
- * the writes made while there is no partition.
+ * A lane (a row of the flight recorder) with the test client's writes on one side of a partition. The first lane also
+ * has the writes made while there is no partition.
  */
 export interface WriteLane {
   readonly title: string;
@@ -18,15 +18,13 @@ export interface WriteLane {
 
 const overlap = (a: TimeRange, b: TimeRange): boolean => a.to >= b.from && a.from <= b.to;
 
-/** Lists the periods between changes of links, each with the number of sides of its partition, or 0 if it had none. */
-function listLinkPeriods(events: readonly LabEvent[]): readonly (TimeRange & { readonly sides: number })[] {
+/** Lists the periods between changes of links. The `sideCount` of a period without a partition is 0. */
+function listLinkPeriods(events: readonly LabEvent[]): readonly (TimeRange & { readonly sideCount: number })[] {
   const changes = events
     .filter(({ type }) => type === 'link')
-    .map((event) => ({ from: getEventTime(event), sides: Number(event.attributes['sides'] ?? 0) }));
-  return [{ from: -Infinity, sides: 0 }, ...changes].map((change, index) => ({
-    ...change,
-    to: changes[index]?.from ?? Infinity,
-  }));
+    .map((event) => ({ from: getEventTime(event), sideCount: Number(event.attributes['sides'] ?? 0) }));
+  const periodStarts = [{ from: -Infinity, sideCount: 0 }, ...changes];
+  return periodStarts.map((start, index) => ({ ...start, to: periodStarts[index + 1]?.from ?? Infinity }));
 }
 
 /**
@@ -39,23 +37,23 @@ export function buildWriteLanes(
   visible: TimeRange,
 ): readonly WriteLane[] {
   const periods = listLinkPeriods(events);
-  // A write belongs to the side on which it completed, but can have been sent before that side existed. So split each
-  // span by period. A part stays in its lane if its side existed then, moves to the first lane if there was no
-  // partition, and is dropped otherwise.
+  // A write is recorded for the side on which it completed, but can have been sent before that side existed. So split
+  // each span by period. A part stays in its lane if its side existed in that period, moves to the first lane if there
+  // was no partition, and is dropped otherwise.
   const spans = allSpans.flatMap((span) => {
     if (span.lane === 0) return [span];
     return periods
-      .filter((period) => overlap(period, span) && (period.sides === 0 || period.sides > span.lane))
-      .map(({ from, to, sides }) => ({
+      .filter((period) => overlap(period, span) && (period.sideCount === 0 || period.sideCount > span.lane))
+      .map(({ from, to, sideCount }) => ({
         kind: span.kind,
-        lane: sides === 0 ? 0 : span.lane,
+        lane: sideCount === 0 ? 0 : span.lane,
         from: Math.max(from, span.from),
         to: Math.min(to, span.to),
       }));
   });
   const hasWrites = (period: TimeRange) => allSpans.some((span) => overlap(span, period));
   const partitionedPeriods = periods.filter(
-    (period) => period.sides > 0 && overlap(period, visible) && hasWrites(period),
+    (period) => period.sideCount > 0 && overlap(period, visible) && hasWrites(period),
   );
   const laneIndices = new Set([0, ...spans.filter((span) => overlap(span, visible)).map(({ lane }) => lane)]);
   const firstLaneTitle = partitionedPeriods.length > 0 ? words.firstLane : words.lane;

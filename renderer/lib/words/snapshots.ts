@@ -3,10 +3,7 @@ import { formatList } from '../../../shared/text/sentences.ts';
 const areOrIs = (nodes: readonly string[]) => (nodes.length > 1 ? 'are' : 'is');
 const wereOrWas = (nodes: readonly string[]) => (nodes.length > 1 ? 'were' : 'was');
 
-/**
- * The user interface texts for taking, restoring and removing snapshots. In a dialog, `ask…` is the question, `…Lead`
- * the explanation, and `…Go` the confirm button.
- */
+/** The user interface texts for taking, restoring and removing snapshots. */
 export const snapshotWords = {
   snapshots: {
     take: 'Take snapshot',

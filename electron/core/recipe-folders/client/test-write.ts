@@ -12,17 +12,20 @@ const stampFile = '/run/quorate-stamp';
  * A script that prints the first file changed since the stamp. It skips logs, which change whether or not a write is
  * stored, and other file systems such as `/run`, which are empty after a restart.
  */
-const printChangedFile = `find / -xdev -path /var/log -prune -o -type f -newer ${stampFile} -print -quit 2>/dev/null || true`;
+const printChangedFileScript = `find / -xdev -path /var/log -prune -o -type f -newer ${stampFile} -print -quit 2>/dev/null || true`;
 
-/** How long a server has to write to its files. Some do so up to a second after they have responded. */
+/**
+ * How long a server may take to write to its files. Some servers do so up to a second after they have acknowledged a
+ * write.
+ */
 const flushTimeoutMicroseconds = 1_200_000;
 
 /**
  * A script that polls for a changed file, and exits as soon as there is one or the time is up. `EPOCHREALTIME` without
  * its decimal separator is the time in microseconds.
  */
-const awaitChangedFile = `end=$((\${EPOCHREALTIME/[.,]/} + ${flushTimeoutMicroseconds}))
-until file=$(${printChangedFile}); [ -n "$file" ] || [ \${EPOCHREALTIME/[.,]/} -gt $end ]; do sleep 0.05; done
+const awaitChangedFileScript = `end=$((\${EPOCHREALTIME/[.,]/} + ${flushTimeoutMicroseconds}))
+until file=$(${printChangedFileScript}); [ -n "$file" ] || [ \${EPOCHREALTIME/[.,]/} -gt $end ]; do sleep 0.05; done
 echo "$file"`;
 
 /**
@@ -39,21 +42,28 @@ export class TestWrite {
   ) {}
 
   /**
-   * Whether a write made on the node `from` reaches the replica on `node` within `seconds`. If so, that replica has all
+   * Whether a write made on `writerNode` reaches the replica on `replicaNode` in time. If so, that replica has all
    * earlier writes too.
    */
-  isReplicated(operator: Operator, from: string, node: string, seconds: number): Promise<boolean | null> {
-    return this.#withTestRows(operator, from, async () => {
-      if (!(await this.#write(operator, from))) return null;
-      const lookUpCommand = this.#command(node, this.canary.has);
-      return (
-        (await operator.attempt({ ...lookUpCommand, words: [...lookUpCommand.words, '--retry', String(seconds)] }))
-          .exitCode === 0
-      );
+  isReplicated(
+    operator: Operator,
+    writerNode: string,
+    replicaNode: string,
+    timeoutSeconds: number,
+  ): Promise<boolean | null> {
+    return this.#withTestSeries(operator, writerNode, async () => {
+      if (!(await this.#write(operator, writerNode))) return null;
+      const { has: hasWriteScript } = this.canary;
+      const lookUpCommand = this.#buildCommand(replicaNode, hasWriteScript);
+      const retryingCommand = { ...lookUpCommand, words: [...lookUpCommand.words, '--retry', String(timeoutSeconds)] };
+      return (await operator.attempt(retryingCommand)).exitCode === 0;
     });
   }
 
-  /** Whether a write changes any file of a node. @param users the users who may own the files; null for root */
+  /**
+   * Whether a write changes any file of a node.
+   * @param users the users as whom to search for changed files; null for root
+   */
   changesFile(operator: Operator, node: string, users: readonly (string | null)[]): Promise<boolean | null> {
     // Whether the script prints a file for any of the users.
     const findsChangedFile = async (script: BashScript) => {
@@ -61,13 +71,15 @@ export class TestWrite {
         if ((await operator.run(scriptCommand(node, script, user))) !== '') return true;
       return false;
     };
-    return this.#withTestRows(operator, node, async () => {
+    return this.#withTestSeries(operator, node, async () => {
       // Test twice: another program can change a file by chance, but hardly twice in a row.
       for (let round = 0; round < 2; round++) {
         // Sleep briefly, because file times advance only with each kernel tick.
         await operator.run(on(node, 'sh', '-c', `touch ${stampFile} && sleep 0.02`));
         if (!(await this.#write(operator, node))) return null;
-        if (!(await findsChangedFile(printChangedFile)) && !(await findsChangedFile(awaitChangedFile))) return false;
+        const hasChangedFile =
+          (await findsChangedFile(printChangedFileScript)) || (await findsChangedFile(awaitChangedFileScript));
+        if (!hasChangedFile) return false;
       }
       return true;
     });
@@ -77,24 +89,24 @@ export class TestWrite {
    * Runs `work` between the canary's `prepare` script and the removal of the test writes. Returns null if `prepare`
    * fails.
    */
-  async #withTestRows<T>(operator: Operator, node: string, work: () => Promise<T | null>): Promise<T | null> {
+  async #withTestSeries<T>(operator: Operator, node: string, work: () => Promise<T | null>): Promise<T | null> {
     const { prepare, remove } = this.canary;
-    if (prepare !== null && (await operator.attempt(this.#commandWithTimeout(node, prepare))).exitCode !== 0)
+    if (prepare !== null && (await operator.attempt(this.#buildCommandWithTimeout(node, prepare))).exitCode !== 0)
       return null;
     const result = await work();
-    // If this fails, the next drill removes the leftover rows.
-    await operator.attempt(this.#commandWithTimeout(node, remove));
+    // If this fails, the next drill removes the leftover writes.
+    await operator.attempt(this.#buildCommandWithTimeout(node, remove));
     return result;
   }
 
   async #write(operator: Operator, node: string): Promise<boolean> {
     this.#writeCount++;
-    return (await operator.attempt(this.#commandWithTimeout(node, this.canary.write))).exitCode === 0;
+    return (await operator.attempt(this.#buildCommandWithTimeout(node, this.canary.write))).exitCode === 0;
   }
 
   /** Builds the command with a 20 s timeout, since a client waits forever if commits need a standby that is down. */
-  #commandWithTimeout(node: string, script: BashScript): NodeCommand {
-    const command = this.#command(node, script);
+  #buildCommandWithTimeout(node: string, script: BashScript): NodeCommand {
+    const command = this.#buildCommand(node, script);
     return { ...command, words: ['timeout', '20', ...command.words] };
   }
 
@@ -102,10 +114,13 @@ export class TestWrite {
    * Builds the command for a canary script. It gets the lab's members, the series as `$drill`, and the number of the
    * latest write as `$n`.
    */
-  #command(node: string, script: BashScript): NodeCommand {
+  #buildCommand(node: string, script: BashScript): NodeCommand {
     const { found: resources, subnets } = this.lab;
-    const members = buildNodeListVariables(resources.nodes.map((one) => one.node).toSorted(), subnets);
-    const environment = { ...members, drill: this.#series, n: String(this.#writeCount) };
+    const memberVariables = buildNodeListVariables(
+      resources.nodes.map((container) => container.node).toSorted(),
+      subnets,
+    );
+    const environment = { ...memberVariables, drill: this.#series, n: String(this.#writeCount) };
     return { ...scriptCommand(node, script, this.canary.user), environment };
   }
 }

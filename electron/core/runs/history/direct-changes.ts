@@ -23,8 +23,12 @@ import { healDisks } from '../disks/heal-disks.ts';
 /** The checks that can refuse a change of link faults. Each refuses by throwing a LabError. */
 interface LinkChecks {
   refuseDuringTrial(lab: string): Promise<void>;
+  /** Refuses a change that would lose data. @returns whether the expiry of a timed fault must be guarded later */
   guardLinks(lab: string, edit: LinkEdit, howToForce: string): Promise<boolean>;
-  /** Starts the background job that guards the expiry of timed faults. The job outlives this process. */
+  /**
+   * Starts a background job that guards the expiry of timed faults, since the end of a fault can lose data too. The job
+   * outlives this process.
+   */
   guardEnd(lab: string): Promise<void>;
 }
 
@@ -68,22 +72,23 @@ export class DirectChanges {
     const { lab } = input;
     await this.checks?.refuseDuringTrial(lab);
     const engine = await this.deps.engine.getForLab(lab);
-    const disks = await healDisks({ engine, labs: this.deps.labs }, lab);
-    const title = `Heal the ${plural(disks.length, 'disk', 'disks')} of ${formatList(disks)}`;
-    if (disks.length > 0) {
+    const healedDiskNodes = await healDisks({ engine, labs: this.deps.labs }, lab);
+    const title = `Heal the ${plural(healedDiskNodes.length, 'disk', 'disks')} of ${formatList(healedDiskNodes)}`;
+    if (healedDiskNodes.length > 0) {
       const entry = new DirectEntry(title, (updatedEntry) => this.history.store(lab, updatedEntry));
-      for (const node of disks) entry.add([`# ${node}: ${diskFaultFiles.faults} is emptied`], Promise.resolve());
+      for (const node of healedDiskNodes)
+        entry.add([`# ${node}: ${diskFaultFiles.faults} is emptied`], Promise.resolve());
       await entry.completeWith(Promise.resolve());
     }
-    const changed = await this.#changeLinks(input, `\`quorate heal ${lab} --force\``, signal, (deps, options) =>
+    const result = await this.#changeLinks(input, `\`quorate heal ${lab} --force\``, signal, (deps, options) =>
       healLinks(deps, lab, options),
     );
-    return disks.length === 0 ? changed : { ...changed, disks };
+    return healedDiskNodes.length === 0 ? result : { ...result, disks: healedDiskNodes };
   }
 
   /** Makes timed link faults permanent; see {@link makeLinkFaultsPermanent}. */
   keepLinks(lab: string, signal: AbortSignal): Promise<LinksChanged> {
-    return this.#withEntry(lab, { signal }, (deps, options) => makeLinkFaultsPermanent(deps, lab, options));
+    return this.#recordLinkChange(lab, { signal }, (deps, options) => makeLinkFaultsPermanent(deps, lab, options));
   }
 
   /**
@@ -99,18 +104,17 @@ export class DirectChanges {
     const { checks } = this;
     await checks?.refuseDuringTrial(lab);
     let mustGuardExpiry = false;
-    // The guard throws to refuse the change. It returns true if the expiry of a timed fault must be guarded later.
     const check = async (edit: LinkEdit) => {
       if (force === true) return;
       mustGuardExpiry = (await checks?.guardLinks(lab, edit, `${forceCommand} in a shell`)) === true;
     };
-    const changed = await this.#withEntry(lab, { signal, check }, work);
+    const result = await this.#recordLinkChange(lab, { signal, check }, work);
     if (mustGuardExpiry) await checks?.guardEnd(lab);
-    return changed;
+    return result;
   }
 
   /** Runs a change of link faults, and records its title and commands in one entry of the command history. */
-  async #withEntry(
+  async #recordLinkChange(
     lab: string,
     options: LinkChangeHooks,
     work: (deps: LinkDeps, options: LinkChangeHooks) => Promise<LinksChanged>,
@@ -119,7 +123,7 @@ export class DirectChanges {
     const deps = { engine: await this.deps.engine.getForLab(lab), labs, images };
     // The title is not known until the change is planned; see `onTitle` below.
     const entry = new DirectEntry('', (updatedEntry) => this.history.store(lab, updatedEntry));
-    const onCommand = (line: string, done: Promise<unknown>) => entry.add([line], done);
+    const onCommand = (line: string, completion: Promise<unknown>) => entry.add([line], completion);
     return entry.completeWith(work(deps, { ...options, onCommand, onTitle: (title) => entry.rename(title) }));
   }
 
@@ -130,23 +134,24 @@ export class DirectChanges {
     work: (deps: NodeActionDependencies) => Promise<void>,
   ): Promise<void> {
     const { engine, labs } = this.deps;
-    const found = await labs.find(lab);
+    const resources = await labs.find(lab);
     const { traits, nodes, snapshots } = await engine.getForLab(lab);
     const entry = new DirectEntry(title, (updatedEntry) => this.history.store(lab, updatedEntry));
     /** Records an engine call that is in progress, with the equivalent command line, and returns its promise. */
-    const recordCall = (action: NodeAction, id: string, pending: Promise<void>, network = '', address = '') => {
-      const name = found.nodes.find((node) => node.id === id)?.name ?? id;
-      // `connected` is the state before the action, which selects the networks that get a command line.
+    const recordCall = (action: NodeAction, id: string, completion: Promise<void>, network = '', address = '') => {
+      const name = resources.nodes.find((node) => node.id === id)?.name ?? id;
+      // The template of `cut` has a line for each connected network, and that of `reconnect` for each disconnected one.
+      // So `connected` is the state before the action.
       const endpoints = [{ network, address, connected: action === 'cut' }];
-      entry.add(fillNodeCommandTemplates(traits.lines.actions, action, name, endpoints), pending);
-      return pending;
+      entry.add(fillNodeCommandTemplates(traits.lines.actions, action, name, endpoints), completion);
+      return completion;
     };
     const recordingNodes: NodeActionDependencies['engine']['nodes'] = {
       start: (id) =>
         recordCall(
           'start',
           id,
-          nodes.start(id, (line, done) => entry.add([line], done)),
+          nodes.start(id, (line, completion) => entry.add([line], completion)),
         ),
       stop: (id, seconds) => recordCall('stop', id, nodes.stop(id, seconds)),
       kill: (id) => recordCall('kill', id, nodes.kill(id)),
@@ -157,7 +162,7 @@ export class DirectChanges {
       disconnect: (id, network) => recordCall('cut', id, nodes.disconnect(id, network), network),
     };
     await entry.completeWith(
-      work({ engine: { nodes: recordingNodes, snapshots }, labs: { find: () => Promise.resolve(found) } }),
+      work({ engine: { nodes: recordingNodes, snapshots }, labs: { find: () => Promise.resolve(resources) } }),
     );
   }
 }

@@ -10,26 +10,26 @@ import { startSidecar } from './run.ts';
  * Creates the `EngineSidecars` of Docker and Podman, which runs helper programs such as packet captures in containers
  * that share a node's network namespace. Each is removed when its command exits or the caller's signal aborts.
  */
-export const createDockerSidecars = (api: DockerApi, kind: 'docker' | 'podman'): EngineSidecars => ({
+export const createDockerSidecars = (api: DockerApi, engineKind: 'docker' | 'podman'): EngineSidecars => ({
   run: async (spec, signal) => {
     // Check the state first, because Podman would start a stopped node for its sidecar.
     const state = (await inspectNode(api, spec.node.id))?.state;
     if (state !== 'running' && state !== 'paused')
       throw new LabError('node/not-running', `${spec.node.node} is not running.`);
     const name = `${spec.node.name}-${spec.purpose}-${randomUUID().slice(0, 6)}`;
-    const { attached } = await startSidecar(api, kind, {
+    const { attached: sidecarProcess } = await startSidecar(api, engineKind, {
       ...spec,
       name,
-      joinsByPath: kind === 'podman' && state === 'paused',
+      joinsByPath: engineKind === 'podman' && state === 'paused',
     });
     if (signal.aborted) {
-      await attached.kill();
+      await sidecarProcess.kill();
       throw new LabError('cancelled', 'Cancelled.');
     }
-    const onAbort = () => void attached.kill();
+    const onAbort = () => void sidecarProcess.kill();
     signal.addEventListener('abort', onAbort, { once: true });
-    attached.onEnd(() => signal.removeEventListener('abort', onAbort));
-    return attached;
+    sidecarProcess.onEnd(() => signal.removeEventListener('abort', onAbort));
+    return sidecarProcess;
   },
   list: async (lab) => (await listSidecars(api, lab)).map(({ name }) => name),
   remove: (name) => removeSidecar(api, name),

@@ -22,7 +22,10 @@ for _ in 1 2 3; do time bash -eu -o pipefail -c "$script" >/dev/null 2>&1 || tru
 /** The timeout for all three runs. */
 const timingTimeoutMs = 30_000;
 
-/** The case that checks the status scripts before `bootstrap`. It reuses the lab of the case `file/scripts`. */
+/**
+ * The case that checks the status scripts before the recipe's `bootstrap` script has formed the cluster. If an earlier
+ * case has deployed a lab, this one reuses it.
+ */
 export const unformedCase: FolderCase = {
   id: 'status/unformed',
   title: 'Before bootstrap, every status is none',
@@ -31,15 +34,22 @@ export const unformedCase: FolderCase = {
     if (labFixture.lab === null) await labFixture.deploy(unformedShape);
     const lab = await labFixture.open();
     for (const database of recipe.databases) {
-      const run = await runStatusScript(lab, database, lab.view.nodes[0]?.name ?? '');
-      report(buildStatusCheck(`status of ${database.id}`, 'role none', run, run.role === 'none' ? 'passed' : 'failed'));
+      const statusRun = await runStatusScript(lab, database, lab.view.nodes[0]?.name ?? '');
+      report(
+        buildStatusCheck(
+          `status of ${database.id}`,
+          'role none',
+          statusRun,
+          statusRun.role === 'none' ? 'passed' : 'failed',
+        ),
+      );
     }
   },
 };
 
 /** Returns the recipe-test cases for status scripts in a lab whose cluster has formed. */
 export const statusCases = (recipe: RecipeFile): readonly FolderCase[] => [
-  { id: 'status/healthy', title: 'Every node prints a valid status, and cheaply', quick: true, run: tryHealthy },
+  { id: 'status/healthy', title: 'Every node prints a valid status, and cheaply', quick: true, run: testHealthyStatus },
   ...(recipe.services.length === 0
     ? []
     : [
@@ -47,39 +57,45 @@ export const statusCases = (recipe: RecipeFile): readonly FolderCase[] => [
           id: 'status/stopped',
           title: 'A stopped server is not shown as working',
           quick: true,
-          run: tryStopped,
+          run: testStoppedStatus,
         } as const,
       ]),
 ];
 
-const buildStatusCheck = (what: string, claimed: string, run: StatusRun, result: CaseCheck['result']): CaseCheck => ({
-  what,
-  claimed,
-  happened: run.summary,
+const buildStatusCheck = (
+  subject: string,
+  expected: string,
+  statusRun: StatusRun,
+  result: CaseCheck['result'],
+): CaseCheck => ({
+  what: subject,
+  claimed: expected,
+  happened: statusRun.summary,
   result,
-  details: formatStatusOutput(run),
+  details: formatStatusOutput(statusRun),
 });
 
 /**
- * Runs each status script on each node of a healthy lab. An invalid line fails the case. Fields that the database's
- * kind ignores, output on stderr, and too much processor time are warnings.
+ * Runs each status script on each node of a healthy lab. Output without a valid status line fails the case. Warnings
+ * are given for fields that the kind of database ignores, for output on stderr, and for too much processor time.
  */
-async function tryHealthy({ recipe, labFixture, report }: FolderCaseContext): Promise<void> {
+async function testHealthyStatus({ recipe, labFixture, report }: FolderCaseContext): Promise<void> {
   const lab = await labFixture.getHealthyLab(getLabShape(recipe));
   for (const database of recipe.databases) {
     const cpuTimesMs = [];
     for (const node of lab.usableNodes) {
-      const run = await runStatusScript(lab, database, node);
-      const check = buildStatusCheck(`status of ${database.id} on ${node}`, 'a valid line', run, 'passed');
-      if (run.role === null) report({ ...check, result: 'failed' });
-      else if (run.ignored.length > 0)
+      const statusRun = await runStatusScript(lab, database, node);
+      const check = buildStatusCheck(`status of ${database.id} on ${node}`, 'a valid line', statusRun, 'passed');
+      const hasValidLine = statusRun.role !== null;
+      if (!hasValidLine) report({ ...check, result: 'failed' });
+      else if (statusRun.ignored.length > 0)
         report({
           ...check,
-          happened: `${run.summary}, and ${formatList(run.ignored)}, which this kind ignores`,
+          happened: `${statusRun.summary}, and ${formatList(statusRun.ignored)}, which this kind ignores`,
           result: 'warning',
         });
-      else if (run.stderr.length === 0) report(check);
-      else report({ ...check, happened: `${run.summary}, and errors on stderr`, result: 'warning' });
+      else if (statusRun.stderr.length === 0) report(check);
+      else report({ ...check, happened: `${statusRun.summary}, and errors on stderr`, result: 'warning' });
       cpuTimesMs.push(await measureCpuMs(lab, database, node));
     }
     const worstCpuMs = Math.max(...cpuTimesMs);
@@ -104,8 +120,8 @@ async function measureCpuMs(lab: TestedLab, { status, user }: FileDatabase, node
   );
   // A line such as `0.012 0.004` has the user and the system time in seconds. Dropping the decimal separator turns each
   // into milliseconds.
-  const runs = [...stderr.matchAll(/^(\d+)[.,](\d{3}) (\d+)[.,](\d{3})$/gm)];
-  const totalsMs = runs.map(
+  const timingLines = [...stderr.matchAll(/^(\d+)[.,](\d{3}) (\d+)[.,](\d{3})$/gm)];
+  const totalsMs = timingLines.map(
     ([, userSeconds, userMs, systemSeconds, systemMs]) =>
       Number(`${userSeconds}${userMs}`) + Number(`${systemSeconds}${systemMs}`),
   );
@@ -116,18 +132,20 @@ async function measureCpuMs(lab: TestedLab, { status, user }: FileDatabase, node
  * Stops the services of one node, and checks that its status scripts print the role `stopped`. The roles `leader` and
  * `follower` fail the case, and any other result is a warning.
  */
-async function tryStopped({ recipe, labFixture, report }: FolderCaseContext): Promise<void> {
+async function testStoppedStatus({ recipe, labFixture, report }: FolderCaseContext): Promise<void> {
   const lab = await labFixture.getHealthyLab(getLabShape(recipe));
   const roles = new LabRoles(recipe, lab.view);
   const node = roles.followers[0] ?? roles.pick('leader');
   const services = recipe.services.map(({ name }) => name);
   await stopServices(lab, [node], services);
   for (const database of recipe.databases) {
-    const run = await runStatusScript(lab, database, node);
-    const isShownAsWorking = run.role === 'leader' || run.role === 'follower';
-    const resultIfNotWorking = run.role === 'stopped' ? 'passed' : 'warning';
+    const statusRun = await runStatusScript(lab, database, node);
+    const isShownAsWorking = statusRun.role === 'leader' || statusRun.role === 'follower';
+    const resultIfNotWorking = statusRun.role === 'stopped' ? 'passed' : 'warning';
     const result = isShownAsWorking ? 'failed' : resultIfNotWorking;
-    report(buildStatusCheck(`status of ${database.id}, services of ${node} stopped`, 'role stopped', run, result));
+    report(
+      buildStatusCheck(`status of ${database.id}, services of ${node} stopped`, 'role stopped', statusRun, result),
+    );
     if (isShownAsWorking) return;
   }
   await lab.repair();

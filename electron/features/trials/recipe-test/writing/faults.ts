@@ -39,13 +39,13 @@ export async function prepareLabWithWrite(
   const createFailure = (message: string) =>
     new LabError('command/failed', message, { detail: client.lastFailure.join('\n') });
   if ((await client.runUntilSuccess('prepare')) === null) throw createFailure('canary.prepare fails in a healthy lab.');
-  const writeNumber = await client.write();
-  if (writeNumber === null)
+  const firstWriteNumber = await client.write();
+  if (firstWriteNumber === null)
     throw createFailure(`No write works, although the verdict is ${quoteHeadline(client.lab)}.`);
-  const nodesMissingWrite = await client.findNodesMissingWrite(writeNumber);
+  const nodesMissingWrite = await client.findNodesMissingWrite(firstWriteNumber);
   if (nodesMissingWrite.length > 0)
     throw createFailure(`${describeNodesMissingWrite(nodesMissingWrite)} in a healthy lab.`);
-  client.rows.add(writeNumber);
+  client.rows.add(firstWriteNumber);
   return client;
 }
 
@@ -59,28 +59,28 @@ export async function tryNodeLoss(
   client: CanaryClient,
   action: 'kill' | 'pause' | 'cut',
   nodes: readonly string[],
-  /** True if a later kill will show whether these writes keep working. It is then enough to see them work once. */
-  isFirstStep = false,
+  /** A later kill will show whether the writes keep working, so it is enough to see them work once. */
+  hasLaterKill = false,
 ): Promise<boolean> {
   const { lab, roles } = client;
   const { view } = lab;
-  const what = `${action} ${formatList(nodes.map((node) => roles.formatNode(node)))}`;
+  const faultTitle = `${action} ${formatList(nodes.map((node) => roles.formatNode(node)))}`;
   const prediction = canWrite(view, nodes);
-  const headlineLine = `The verdict was ${quoteHeadline(lab)}${prediction.can ? '' : `: ${prediction.why}`}.`;
+  const predictedFailureText = prediction.can ? '' : `: ${prediction.why}`;
+  const headlineLine = `The verdict was ${quoteHeadline(lab)}${predictedFailureText}.`;
   const unresponsiveBefore = listUnresponsiveServers(lab);
-  context.note(what);
+  context.note(faultTitle);
   await lab.act(action, nodes);
-  // An old leader can accept writes until it notices that it has lost its quorum, so early writes prove little. With
-  // `mayStopLater`, only late writes count. That is not needed if the leader is among the lost nodes, because a new
-  // leader needs a quorum to be elected.
+  // An old leader can accept writes until it notices that it has lost its quorum, so writes that work at first may stop
+  // later. That cannot happen if the leader is among the lost nodes, because a new leader needs a quorum to be elected.
   const needsNewLeader = roles.leader !== null && nodes.includes(roles.leader);
-  const isConfirmedLater = isFirstStep && prediction.can;
+  const isConfirmedLater = hasLaterKill && prediction.can;
   const mayStopLater = !needsNewLeader && !isConfirmedLater;
   const observedWrites = await watchWrites(client, mayStopLater);
   const lostCount = await reportFault(
     context,
     client,
-    { what, prediction, headlineLines: [headlineLine], unresponsiveBefore },
+    { what: faultTitle, prediction, headlineLines: [headlineLine], unresponsiveBefore },
     observedWrites,
   );
   const hasSurvived = observedWrites.writes !== 'stop' && lostCount === 0;
@@ -93,15 +93,15 @@ export async function tryNodeLoss(
  * Reports a check that compares the writes with the current headline, after a fault for which the headline makes no
  * prediction.
  */
-export async function tryWritesInState(context: CaseContext, client: CanaryClient, what: string): Promise<void> {
-  context.note(what);
+export async function tryWritesInState(context: CaseContext, client: CanaryClient, faultTitle: string): Promise<void> {
+  context.note(faultTitle);
   // If the headline says that writes fail, a few successful writes are not enough to refute it.
   const mayStopLater = !canWrite(client.lab.view, []).can;
   const observedWrites = await watchWrites(client, mayStopLater);
   await reportFault(
     context,
     client,
-    { what, prediction: null, headlineLines: [], unresponsiveBefore: [] },
+    { what: faultTitle, prediction: null, headlineLines: [], unresponsiveBefore: [] },
     observedWrites,
   );
 }
@@ -121,54 +121,58 @@ async function reportFault(
   fault: InjectedFault,
   observedWrites: ObservedWrites,
 ) {
-  const { what, prediction, headlineLines, unresponsiveBefore } = fault;
-  const { writes, pause, last: lastWrite, view } = observedWrites;
+  const { what: faultTitle, prediction, headlineLines, unresponsiveBefore } = fault;
+  const { writes, pause, last: lastWriteNumber, view } = observedWrites;
   const writability = canWrite(view, []);
-  const rowsField =
-    writes === 'stop' || lastWrite === null
-      ? {}
-      : { rows: await inspectRowsAfterFault(client, lastWrite, writability) };
-  const outcome = judgeFault({ prediction, currentClaim: writability, writes, pause, ...rowsField });
+  const hasWriteToInspect = writes !== 'stop' && lastWriteNumber !== null;
+  const rows = hasWriteToInspect ? await inspectRowsAfterFault(client, lastWriteNumber, writability) : null;
+  const outcome = judgeFault({
+    prediction,
+    currentClaim: writability,
+    writes,
+    pause,
+    ...(rows === null ? {} : { rows }),
+  });
   const failureOutput = outcome.result === 'failed' ? client.lastFailure : [];
   context.report({
-    what,
+    what: faultTitle,
     ...outcome,
     details: [...headlineLines, `Afterwards it was ${quoteHeadline(observedWrites)}.`, ...failureOutput],
   });
   for (const check of await checkFailingStatusScripts(context.recipe, client.lab, unresponsiveBefore))
     context.report(check);
-  return rowsField.rows?.lost ?? 0;
+  return rows?.lost ?? 0;
 }
 
 /**
  * Finds out whether the last acknowledged write is stored, which nodes are missing it, and how many earlier writes are
- * lost. In a split brain, it only checks which leaders are missing the write. If the headline says that writes work,
- * the write joins the rows that the client expects from now on.
+ * lost (null if not counted). In a split brain, it only checks which leaders are missing the write. If the headline
+ * says that writes work, the client expects to find this write from now on.
  */
 async function inspectRowsAfterFault(
   client: CanaryClient,
-  lastWrite: number,
+  lastWriteNumber: number,
   writability: Writability,
 ): Promise<RowsAfterFault> {
   const { lab } = client;
-  const laggingNodes = writability.can ? await client.findNodesMissingWrite(lastWrite) : [];
+  const laggingNodes = writability.can ? await client.findNodesMissingWrite(lastWriteNumber) : [];
   const runningNodes = lab.view.nodes.filter(({ state }) => state === 'running').map(({ name }) => name);
-  const nodesWithWrite = await client.findNodesWithWrite(lastWrite, runningNodes);
+  const nodesWithWrite = await client.findNodesWithWrite(lastWriteNumber, runningNodes);
   if (nodesWithWrite.length === 0) return { isStored: false, nodesMissingWrite: [], lost: null };
   if (!writability.can && writability.cause === 'split') {
     const { leaders } = getTally(client.roles.database);
     return { isStored: true, nodesMissingWrite: leaders.filter((node) => !nodesWithWrite.includes(node)), lost: null };
   }
   const lostCount = await client.countLostRows();
-  if (writability.can) client.rows.add(lastWrite);
+  if (writability.can) client.rows.add(lastWriteNumber);
   return { isStored: true, nodesMissingWrite: laggingNodes, lost: lostCount };
 }
 
 /**
- * Runs a schedule of faults, ends them, and waits until the lab is healthy. A lab that stays broken or has lost writes
- * is destroyed. It is reported as a warning and not as a failure, since no headline promises that nodes recover by
+ * Runs a schedule of faults, ends them, and waits until the lab is healthy. If the lab stays broken or has lost writes,
+ * it is destroyed and a warning is reported. That is no failure, since no headline promises that nodes recover by
  * themselves.
- * @param schedule injects the faults, and returns false to skip the recovery
+ * @param schedule injects the faults, and returns whether the lab should then be recovered
  */
 export async function runFaultsAndRecover(
   { labFixture, report, note }: CaseContext,
@@ -176,7 +180,7 @@ export async function runFaultsAndRecover(
   schedule: () => Promise<boolean>,
 ): Promise<void> {
   let mustDiscardLab = false;
-  const warn = (happened: string, details: readonly string[] = []) => {
+  const warnAndDiscardLab = (happened: string, details: readonly string[] = []) => {
     mustDiscardLab = true;
     report({ what: 'end the faults', claimed: 'the lab recovers', result: 'warning', happened, details });
   };
@@ -189,13 +193,14 @@ export async function runFaultsAndRecover(
       const startedAt = Date.now();
       await client.lab.repair();
       const problem = await labFixture.awaitRecovery();
-      if (problem !== null) warn(`not after ${getElapsedSeconds(startedAt).toFixed(0)} s`, [`${problem}.`]);
+      if (problem !== null)
+        warnAndDiscardLab(`not after ${getElapsedSeconds(startedAt).toFixed(0)} s`, [`${problem}.`]);
       return problem === null;
     },
     check: async () => {
       const lostCount = await client.countLostRows();
-      if (lostCount === null) warn('no node can list the writes', client.lastFailure);
-      else if (lostCount > 0) warn(describeLostWriteCount(lostCount));
+      if (lostCount === null) warnAndDiscardLab('no node can list the writes', client.lastFailure);
+      else if (lostCount > 0) warnAndDiscardLab(describeLostWriteCount(lostCount));
     },
   });
   if (mustDiscardLab) await labFixture.discard();

@@ -6,17 +6,17 @@ import { areWritesWorking } from '../../checks/writes-work.ts';
 import type { CanaryClient } from '../../scripted/canary-client.ts';
 import { ConcurrentWrites } from '../../scripted/concurrent-writes.ts';
 
-/** The interval between two writes, while they are expected to work and while they are not. */
+/** The interval between two writes. They count as working if the headline says so, or if they do work. */
 const writeIntervalsMs = { expected: 500, unexpected: 1000 } as const;
 
-/** The extra time after the recipe's `failover` in which the headline and the writes can still come to agree. */
+/** The extra time, after the recipe's failover time, in which the headline and the writes can still come to agree. */
 const catchUpGraceMs = 10_000;
 
 /** What the clients of a recipe test observed after a fault. */
 export interface ObservedWrites {
-  /** Whether writes work. `late`: they work, but only after the recipe's `failover` time. */
+  /** Whether writes work. `late`: they work, but only after the recipe's failover time. */
   readonly writes: 'work' | 'late' | 'stop';
-  /** The longest time without an acknowledged write, in seconds. */
+  /** The longest time without an acknowledged write. */
   readonly pause: number;
   /** The number of the last acknowledged write, or null. */
   readonly last: number | null;
@@ -26,9 +26,10 @@ export interface ObservedWrites {
 
 /**
  * Writes from each usable node in turn after a fault, until it is clear whether writes work.
- * 1. It writes until writes work and the headline agrees, for at most the recipe's `failover` time.
- * 2. If that time runs out, it writes for a grace period, until the headline agrees with either outcome.
- * @param mayStopLater if true, only writes in the last third of `failover` are conclusive, because a server can
+ * 1. It writes until writes work and the headline says so, for at most the recipe's failover time.
+ * 2. If that time runs out, it writes for a grace period, until the headline matches the writes, whether they work or
+ *    not.
+ * @param mayStopLater if true, only writes in the last third of the failover time are conclusive, because a server can
  *   continue for a while after it has lost its quorum
  * @throws LabError 'cancelled' | 'engine/*'
  */
@@ -37,10 +38,10 @@ export async function watchWrites(client: CanaryClient, mayStopLater: boolean): 
   client.lastFailure = [];
   const startedAt = Date.now();
   const lastThirdAt = startedAt + (failoverMs * 2) / 3;
-  const writes = new ConcurrentWrites(client);
+  const writer = new ConcurrentWrites(client);
   const listAcknowledgedBetween = (from: Millis, to = Number.POSITIVE_INFINITY) =>
-    writes.history.listAcknowledged().filter(({ endedAt }) => endedAt >= from && endedAt <= to);
-  const areWorking = () => areWritesWorking(writes.history, startedAt, Date.now());
+    writer.history.listAcknowledged().filter(({ endedAt }) => endedAt >= from && endedAt <= to);
+  const areWritesWorkingNow = () => areWritesWorking(writer.history, startedAt, Date.now());
   /**
    * Whether the headline is stable and known, and agrees with whether the writes work. A split brain agrees with either
    * result, since some writes work.
@@ -53,36 +54,38 @@ export async function watchWrites(client: CanaryClient, mayStopLater: boolean): 
   };
   const writeUntil = (timeoutMs: number, isMet: () => boolean) =>
     lab.waitUntil(timeoutMs, () => {
-      writes.sendIfDue(
-        canWrite(lab.view, []).can || areWorking() ? writeIntervalsMs.expected : writeIntervalsMs.unexpected,
-      );
+      const shouldWritesWork = canWrite(lab.view, []).can || areWritesWorkingNow();
+      writer.sendIfDue(shouldWritesWork ? writeIntervalsMs.expected : writeIntervalsMs.unexpected);
       return isMet();
     });
   try {
     const hasWaitedLongEnough = () => !mayStopLater || Date.now() >= lastThirdAt;
     const didWorkInTime = await writeUntil(
       failoverMs,
-      () => hasWaitedLongEnough() && areWorking() && headlineAgrees(true),
+      () => hasWaitedLongEnough() && areWritesWorkingNow() && headlineAgrees(true),
     );
     const deadlineAt = Date.now();
     // Writes that have only just begun need some more time to count as working.
-    const areStarting = () =>
-      !areWorking() && listAcknowledgedBetween(Date.now() - getPauseThresholdMs(writes.history)).length > 0;
+    const areWritesJustStarting = () =>
+      !areWritesWorkingNow() && listAcknowledgedBetween(Date.now() - getPauseThresholdMs(writer.history)).length > 0;
     if (!didWorkInTime)
-      await writeUntil(catchUpGraceMs * lab.timeoutFactor, () => !areStarting() && headlineAgrees(areWorking()));
-    const hasBegunInTime = listAcknowledgedBetween(lastThirdAt, deadlineAt).length > 0;
+      await writeUntil(
+        catchUpGraceMs * lab.timeoutFactor,
+        () => !areWritesJustStarting() && headlineAgrees(areWritesWorkingNow()),
+      );
+    const hasWrittenInLastThird = listAcknowledgedBetween(lastThirdAt, deadlineAt).length > 0;
     const classifyWrites = (): ObservedWrites['writes'] => {
       if (didWorkInTime) return 'work';
-      if (!areWorking()) return 'stop';
-      return hasBegunInTime ? 'work' : 'late';
+      if (!areWritesWorkingNow()) return 'stop';
+      return hasWrittenInLastThird ? 'work' : 'late';
     };
     return {
       writes: classifyWrites(),
-      pause: measureDowntimeSeconds(writes.history, startedAt, Date.now()),
+      pause: measureDowntimeSeconds(writer.history, startedAt, Date.now()),
       last: listAcknowledgedBetween(startedAt).at(-1)?.n ?? null,
       view: lab.view,
     };
   } finally {
-    await writes.stop();
+    await writer.stop();
   }
 }

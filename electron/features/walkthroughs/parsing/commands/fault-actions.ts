@@ -9,19 +9,26 @@ import { parseActionOptions, describeSurplusArguments } from './options.ts';
 
 type Action<V> = Extract<LabAction, { readonly verb: V }>;
 
-const [text, flag] = [{ type: 'string' }, { type: 'boolean' }] as const;
+const [stringOption, booleanOption] = [{ type: 'string' }, { type: 'boolean' }] as const;
 
 /**
  * Parses the arguments after `quorate link $lab` in a walkthrough. Returns the action, or an error message.
  * @throws LabError | TypeError for an invalid option
  */
 export function parseLinkArguments(args: string[]): Action<'link'> | string {
-  const valueOptions = { delay: text, jitter: text, loss: text, rate: text, port: text, for: text };
+  const valueOptions = {
+    delay: stringOption,
+    jitter: stringOption,
+    loss: stringOption,
+    rate: stringOption,
+    port: stringOption,
+    for: stringOption,
+  };
   const { values, positionals } = parseActionOptions(args, {
     ...valueOptions,
-    cut: flag,
-    'one-way': flag,
-    network: text,
+    cut: booleanOption,
+    'one-way': booleanOption,
+    network: stringOption,
   });
   const [from, to, ...extraArgs] = positionals;
   if (from === undefined || to === undefined) return '`quorate link` needs two nodes.';
@@ -40,32 +47,43 @@ export function parseLinkArguments(args: string[]): Action<'link'> | string {
 export function parsePartitionAction(args: string[]): Action<'partition'> {
   // Insert the default value `leader` after `--isolate`, `--bridge` or `--one-way` if no value follows, because
   // `parseArgs` does not support options with an optional value.
-  const completedArgs = args.flatMap((arg, index) =>
-    /^--(?:isolate|bridge|one-way)$/.test(arg) && (args[index + 1] ?? '-').startsWith('-') ? [arg, 'leader'] : [arg],
-  );
-  const partitionShapeOptions = { isolate: text, bridge: text, 'one-way': text, ring: flag };
+  const completedArgs = args.flatMap((arg, index) => {
+    const takesNode = /^--(?:isolate|bridge|one-way)$/.test(arg);
+    const nextArg = args[index + 1];
+    const hasValue = nextArg !== undefined && !nextArg.startsWith('-');
+    return takesNode && !hasValue ? [arg, 'leader'] : [arg];
+  });
+  const partitionShapeOptions = {
+    isolate: stringOption,
+    bridge: stringOption,
+    'one-way': stringOption,
+    ring: booleanOption,
+  };
   const { values, positionals } = parseActionOptions(completedArgs, {
     ...partitionShapeOptions,
-    network: text,
-    for: text,
+    network: stringOption,
+    for: stringOption,
   });
   const options = { ...values, oneWay: values['one-way'] } as PartitionOptions;
-  const network = options.network === undefined ? {} : { network: options.network };
+  const networkField = options.network === undefined ? {} : { network: options.network };
   return {
     verb: 'partition',
     partition: parsePartitionArguments(positionals, options),
-    ...network,
+    ...networkField,
     ...parseFaultDuration(options),
   };
 }
 
 /**
  * Parses the arguments after `quorate experiment $lab`. Only a shipped experiment or a seed is allowed, because a
- * walkthrough is a single file and cannot refer to another.
- * @throws LabError | TypeError
+ * walkthrough is a single file and cannot refer to an experiment file. Returns the action, or an error message.
+ * @throws LabError | TypeError for an invalid option
  */
 export function parseExperimentArguments(args: string[]): Action<'experiment'> | string {
-  const { values, positionals } = parseActionOptions(args, { seed: text, yes: { ...flag, short: 'y' } });
+  const { values, positionals } = parseActionOptions(args, {
+    seed: stringOption,
+    yes: { ...booleanOption, short: 'y' },
+  });
   const { seed } = values;
   const [name, ...extraArgs] = positionals;
   if (extraArgs.length > 0) return describeSurplusArguments(extraArgs);

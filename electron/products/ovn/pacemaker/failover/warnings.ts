@@ -24,58 +24,67 @@ export interface WarningWithCommands {
 
 /**
  * Returns the warnings about failovers that Pacemaker does not perform, or would not perform if a node failed. There
- * are four kinds: the simulation has failed; Pacemaker is stuck now; a backup could not take over (it is passed over);
- * and the loss of a node would not be survived.
- * @param database the id of the database that the warnings about nodes belong to
- * @param others warnings that are shown anyway. A repair that one of them advises is not repeated
+ * are four kinds: the simulation of failovers has failed; Pacemaker is stuck now; a backup could not take over; and the
+ * loss of a node would not be survived.
+ * @param databaseId the database that the warnings about backups belong to
+ * @param otherWarnings warnings that are shown anyway. A repair that one of them advises is not repeated
  */
 export function listPacemakerFailoverWarnings(
-  { forecast, failure }: FailoverOutlook,
+  { forecast, failure: simulationFailure }: FailoverOutlook,
   { database, others }: { readonly database: string; readonly others: readonly WarningWithCommands[] },
   hasPersisted: HasPersisted,
 ): readonly Warning[] {
-  if (failure !== null && hasPersisted('no forecast', unknownCauseDebounceMs)) {
+  if (simulationFailure !== null && hasPersisted('no forecast', unknownCauseDebounceMs)) {
     const message = 'Pacemaker could not simulate a failover, so it is not known whether one would work.';
-    return [{ code: 'failover/unknown', message, ...unknownCause(), quote: failure, node: failure.node }];
+    return [
+      { code: 'failover/unknown', message, ...unknownCause(), quote: simulationFailure, node: simulationFailure.node },
+    ];
   }
   if (forecast === null) return [];
   /**
    * Returns the warning with its advice. Returns nothing if a shown warning already advises all its commands, or if the
    * cause is unknown and the problem is new.
    */
-  const warn = (
+  const buildWarningUnlessSuppressed = (
     warning: Warning,
     obstacle: FailoverObstacle,
-    shown: readonly WarningWithCommands[],
+    shownWarnings: readonly WarningWithCommands[],
   ): readonly WarningWithCommands[] => {
-    // Undefined if the cause is unknown.
     const commands = obstacle.repairs?.map(({ command }) => command);
-    const isAdvised = (command: string) => shown.some((other) => other.commands.includes(command));
-    const isSuppressed =
-      commands === undefined ? !hasPersisted(warning.message, unknownCauseDebounceMs) : commands.every(isAdvised);
+    const isAdvised = (command: string) => shownWarnings.some((other) => other.commands.includes(command));
+    const isCauseKnown = commands !== undefined;
+    const isSuppressed = isCauseKnown
+      ? commands.every(isAdvised)
+      : !hasPersisted(warning.message, unknownCauseDebounceMs);
     if (isSuppressed) return [];
     return [{ warning: { ...warning, ...adviseObstacleRemoval(obstacle) }, commands: commands ?? [] }];
   };
-  const { currentObstacle, passedOver, losses } = forecast;
+  const { currentObstacle, passedOver: blockedBackups, losses } = forecast;
   if (currentObstacle !== null) {
-    const why = currentObstacle.repairs === null ? '' : `: ${formatRepairCauses(currentObstacle.repairs)}`;
-    const message = `Unless something is changed, Pacemaker will ${currentObstacle.predictedAction}${why}.`;
-    return warn({ code: 'failover/stuck', message }, currentObstacle, others).map(({ warning }) => warning);
+    const causesSuffix = currentObstacle.repairs === null ? '' : `: ${formatRepairCauses(currentObstacle.repairs)}`;
+    const message = `Unless something is changed, Pacemaker will ${currentObstacle.predictedAction}${causesSuffix}.`;
+    return buildWarningUnlessSuppressed({ code: 'failover/stuck', message }, currentObstacle, others).map(
+      ({ warning }) => warning,
+    );
   }
-  const nodeWarnings = passedOver
+  const backupWarnings = blockedBackups
     .filter(({ obstacle }) => isNodeSpecificObstacle(forecast, obstacle))
     .flatMap(({ node, obstacle }) =>
-      warn(
+      buildWarningUnlessSuppressed(
         { code: 'replica/blocked', message: `${describeBlockedTakeover(node, obstacle)}.`, node, database },
         obstacle,
         others,
       ),
     );
-  // Only the loss of a single node gets a warning.
-  const failoverWarnings = losses.flatMap(({ lostNodes: [node, second], obstacle }) => {
-    if (node === undefined || second !== undefined || obstacle === undefined) return [];
+  const nodeLossWarnings = losses.flatMap(({ lostNodes, obstacle }) => {
+    const [node] = lostNodes;
+    const isSingleNodeLoss = node !== undefined && lostNodes.length === 1;
+    if (!isSingleNodeLoss || obstacle === undefined) return [];
     const message = `If ${node} fails, ${describeFailoverObstacle(obstacle)}.`;
-    return warn({ code: 'failover/blocked', message, node }, obstacle, [...others, ...nodeWarnings]);
+    return buildWarningUnlessSuppressed({ code: 'failover/blocked', message, node }, obstacle, [
+      ...others,
+      ...backupWarnings,
+    ]);
   });
-  return [...failoverWarnings, ...nodeWarnings].map(({ warning }) => warning);
+  return [...nodeLossWarnings, ...backupWarnings].map(({ warning }) => warning);
 }
