@@ -6,7 +6,7 @@ import { runQuietly, SetupError } from './say.mjs';
 import { withLock } from './lock.mjs';
 
 /** The oldest supported version of Node, as in `engines` of package.json. */
-const minNode = [20, 19];
+const minNodeVersion = [20, 19];
 /**
  * How often `npm ci` is tried after network errors. npm 11 gives up if a download is interrupted, but caches the
  * others, so the next attempt has less to do.
@@ -16,9 +16,10 @@ const maxInstallAttempts = 3;
 /** Checks the version of Node. @throws SetupError if Node is too old */
 export function checkNode() {
   const [major, minor] = process.versions.node.split('.').map(Number);
-  if (major < minNode[0] || (major === minNode[0] && minor < minNode[1])) {
+  const [minMajor, minMinor] = minNodeVersion;
+  if (major < minMajor || (major === minMajor && minor < minMinor)) {
     throw new SetupError(
-      `Quorate needs Node ${minNode.join('.')} or later, this is ${process.versions.node}.`,
+      `Quorate needs Node ${minNodeVersion.join('.')} or later, this is ${process.versions.node}.`,
       'Install Node 20 LTS or later.',
     );
   }
@@ -27,24 +28,25 @@ export function checkNode() {
 /**
  * Installs the packages of package-lock.json without running their scripts. Does nothing if they are already installed.
  * @param {string} root the project's top folder
- * @param {import('./say.mjs').Run} run wraps the installation, e.g. to print its duration; only called if there is
+ * @param {import('./say.mjs').Run} runStep wraps the installation, e.g. to print its duration; only called if there is
  *   something to install
+ * @returns `present` if there was nothing to do, otherwise `installed`
  * @throws SetupError if npm fails, or if this user may not write to the folder
  */
-export async function ensureModules(root, run = (_title, work) => work()) {
+export async function ensureModules(root, runStep = (_title, work) => work()) {
   // The stamp file holds the hash of the lockfile that was last installed.
-  const stamp = join(root, 'node_modules', '.quorate-lock');
+  const stampFile = join(root, 'node_modules', '.quorate-lock');
   const lockfileHash = createHash('sha256')
     .update(readFileSync(join(root, 'package-lock.json')))
     .digest('hex');
-  const isInstalled = () => existsSync(stamp) && readFileSync(stamp, 'utf8') === lockfileHash;
+  const isInstalled = () => existsSync(stampFile) && readFileSync(stampFile, 'utf8') === lockfileHash;
   if (isInstalled()) return 'present';
   assertProjectWritable(root);
-  return run('Installing node modules, which takes a minute or two', () =>
+  return runStep('Installing node modules, which takes a minute or two', () =>
     withLock(root, async () => {
       if (isInstalled()) return 'present';
       await install(root, maxInstallAttempts);
-      writeFileSync(stamp, lockfileHash);
+      writeFileSync(stampFile, lockfileHash);
       return 'installed';
     }),
   );

@@ -15,7 +15,7 @@ interface LoginSession {
   readonly hostname: string;
 }
 
-const thisSession = (): LoginSession => {
+const readLoginSession = (): LoginSession => {
   const { platform, env } = process;
   return { platform, env, user: getCurrentUser(env), hostname: hostname() };
 };
@@ -34,7 +34,7 @@ export async function runServe(port: string, print: (line: string) => void, sign
   try {
     const server = await startServer(portNumber, workbench.handlers);
     print(server.url);
-    const tunnel = suggestTunnelCommand(server.port, thisSession());
+    const tunnel = suggestTunnelCommand(server.port, readLoginSession());
     if (tunnel !== null) process.stderr.write(`To open it on another computer, run this there first:\n  ${tunnel}\n`);
     if (!signal.aborted) await once(signal, 'abort');
     await server.close();
@@ -47,11 +47,11 @@ async function startServer(port: number, handlers: Parameters<typeof startWebSer
   // The logger is created lazily, since most servers never log.
   let logger: Logger | undefined;
   const stderrFd = 2;
-  const logAt = (level: 'warn' | 'error') => (fields: object, message: string) => {
+  const createLogMethod = (level: 'warn' | 'error') => (fields: object, message: string) => {
     logger ??= pino({ base: null }, destination({ dest: stderrFd, sync: true }));
     logger[level](fields, message);
   };
-  const log = { warn: logAt('warn'), error: logAt('error') };
+  const log = { warn: createLogMethod('warn'), error: createLogMethod('error') };
   try {
     return await startWebServer({ handlers, folder: join(packageRoot, 'dist', 'renderer'), port, log });
   } catch (error) {
@@ -71,11 +71,12 @@ async function startServer(port: number, handlers: Parameters<typeof startWebSer
  */
 export function suggestTunnelCommand(
   port: number,
-  { platform, env, user, hostname: name }: LoginSession,
+  { platform, env, user, hostname: machineName }: LoginSession,
 ): string | null {
-  // `client address, client port, server address, server port`, see ssh(1).
+  // The variable holds `client address, client port, server address, server port`, see ssh(1).
   const sshServerAddress = env['SSH_CONNECTION']?.split(' ')[2];
-  const hasDisplay =
-    platform === 'linux' ? Boolean(env['DISPLAY'] ?? env['WAYLAND_DISPLAY']) : sshServerAddress === undefined;
-  return hasDisplay ? null : `ssh -L ${port}:127.0.0.1:${port} ${user}@${sshServerAddress ?? name}`;
+  const isLocalSession = sshServerAddress === undefined;
+  // Only Linux announces a display. Elsewhere, every local session has one.
+  const hasDisplay = platform === 'linux' ? Boolean(env['DISPLAY'] ?? env['WAYLAND_DISPLAY']) : isLocalSession;
+  return hasDisplay ? null : `ssh -L ${port}:127.0.0.1:${port} ${user}@${sshServerAddress ?? machineName}`;
 }

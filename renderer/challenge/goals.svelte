@@ -8,23 +8,27 @@
   // The goals of a challenge in the challenge pane, each marked with the result of the last check.
   let { goals, checkedAt }: Pick<ChallengeView, 'goals' | 'checkedAt'> = $props();
 
-  const text = words.challenge;
-  const marks = { met: 'ok', unmet: 'danger', unknown: 'warn', unchecked: 'todo' } as const;
-  function getGoalState({ isMet }: ChallengeGoalView): keyof typeof marks {
+  const challengeWords = words.challenge;
+  const markByGoalState = { met: 'ok', unmet: 'danger', unknown: 'warn', unchecked: 'todo' } as const;
+  function getGoalState({ isMet }: ChallengeGoalView): keyof typeof markByGoalState {
     if (checkedAt === null) return 'unchecked';
     if (isMet === null) return 'unknown';
     return isMet ? 'met' : 'unmet';
   }
 </script>
 
-<Part title={text.goals} note={checkedAt === null ? '' : text.checkedAt(formatTimeOfDay(checkedAt))}>
+<Part
+  title={challengeWords.goals}
+  note={checkedAt === null ? '' : challengeWords.checkedAt(formatTimeOfDay(checkedAt))}
+>
   <ul aria-live="polite">
     {#each goals as goal (goal.id)}
+      {@const observation = goal.seen}
       <li>
-        <Mark kind={marks[getGoalState(goal)]} size={20} name={text.goal[getGoalState(goal)]} />
+        <Mark kind={markByGoalState[getGoalState(goal)]} size={20} name={challengeWords.goal[getGoalState(goal)]} />
         <div class="grow">
           <p>{goal.text}</p>
-          {#if goal.seen !== ''}<p class="sub t12">{goal.seen}</p>{/if}
+          {#if observation !== ''}<p class="sub t12">{observation}</p>{/if}
         </div>
       </li>
     {/each}

@@ -35,11 +35,10 @@ export class Shell {
   readonly recipeDialogs = new RecipeDialogs();
   readonly snapshotDialogs = new SnapshotDialogs();
   readonly walkthroughDialogs = new WalkthroughDialogs();
-  /** Whether the dialog that starts a challenge is open. */
   asksForChallenge = $state(false);
 
-  /** The runs that this page started, by lab. They cover the moment until the backend lists them. */
-  readonly #followed = new SvelteMap<string, FollowedRun>();
+  /** The runs that this page started, by lab. They are shown even while the backend does not list them. */
+  readonly #followedRuns = new SvelteMap<string, FollowedRun>();
 
   constructor(
     readonly client: BackendConnection,
@@ -58,20 +57,24 @@ export class Shell {
 
   /** Remembers the run that changes a lab, so that its screen shows the steps immediately. */
   followRun(lab: string, id: string, kind: RunKind | null = null): void {
-    // The read is untracked, because an effect that calls this method must not run again after `dismissRun`.
-    const previous = untrack(() => this.#followed.get(lab));
-    if (previous?.id !== id || previous.kind !== kind) this.#followed.set(lab, { id, kind });
+    // The read is untracked. Otherwise `dismissRun` would rerun an effect that calls this method, and the run would be
+    // followed again.
+    const previous = untrack(() => this.#followedRuns.get(lab));
+    if (previous?.id !== id || previous.kind !== kind) this.#followedRuns.set(lab, { id, kind });
   }
 
-  /** Returns the run to show for a lab. Null if there is none, or after {@link dismissRun}. Reactive. */
+  /**
+   * Returns the run to show for a lab: the one that the backend lists, or else the one that this page follows. Null if
+   * there is neither. Reactive.
+   */
   findRun(lab: string): FollowedRun | null {
-    const listed = this.stores.runs?.find((run) => run.lab === lab);
-    return listed === undefined ? (this.#followed.get(lab) ?? null) : { id: listed.id, kind: listed.kind };
+    const listedRun = this.stores.runs?.find((run) => run.lab === lab);
+    return listedRun === undefined ? (this.#followedRuns.get(lab) ?? null) : { id: listedRun.id, kind: listedRun.kind };
   }
 
   /** Shows the lab again instead of its run, after the user has seen the run finish. */
   dismissRun(lab: string): void {
-    this.#followed.delete(lab);
+    this.#followedRuns.delete(lab);
   }
 
   /**
@@ -92,8 +95,8 @@ export class Shell {
   }
 
   /**
-   * Waits for the operation of a button. On failure, shows the error as a toast and resolves to undefined. An error
-   * that is to be shown elsewhere has to be caught first.
+   * Waits for an operation that the user has started. On failure, shows the error as a toast and resolves to undefined.
+   * To show an error elsewhere, catch it before.
    */
   async attempt<T>(work: Promise<T>): Promise<T | undefined> {
     try {

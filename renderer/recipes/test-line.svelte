@@ -7,10 +7,11 @@
     version: RecipeVersion;
   }
   let { version }: Props = $props();
-  const { test } = $derived(version);
+  const { test: testResult } = $derived(version);
   const mark = $derived.by(() => {
-    if (test?.passed === false) return 'danger';
-    return test === undefined || test.scope === 'part' ? 'todo' : 'ok';
+    if (testResult?.passed === false) return 'danger';
+    const hasRunAllCases = testResult !== undefined && testResult.scope !== 'part';
+    return hasRunAllCases ? 'ok' : 'todo';
   });
 </script>
 
@@ -18,9 +19,9 @@
   A status line that says whether one of the user's recipes has passed `quorate recipe test`. A run of only some of the
   cases earns no check mark.
 -->
-<span class:c-danger={test?.passed === false}>
+<span class:c-danger={testResult?.passed === false}>
   <Mark kind={mark} size={12} />
-  {words.recipe.test(test)}
+  {words.recipe.test(testResult)}
 </span>
 
 <style>

@@ -16,26 +16,35 @@ export class SnapshotTasks {
    * @throws LabError from `snapshot.take`
    */
   async take(lab: string, name?: string): Promise<void> {
-    const taken = await this.shell.client.call('snapshot.take', { lab, ...(name === undefined ? {} : { name }) });
-    const unwatch = this.shell.client.subscribe('run', { runId: taken.runId }, (run) => {
-      this.#showResultToast(run, taken.name);
+    const started = await this.shell.client.call('snapshot.take', { lab, ...(name === undefined ? {} : { name }) });
+    const unsubscribe = this.shell.client.subscribe('run', { runId: started.runId }, (run) => {
+      this.#showResultToast(run, started.name);
+      const canStillChange = run.state === 'running' || run.state === 'failed' || run.state === 'undoing';
       // Unsubscribe in a microtask, because the first value can arrive before `subscribe` has returned.
-      if (run.state !== 'running' && run.state !== 'failed' && run.state !== 'undoing') queueMicrotask(() => unwatch());
+      if (!canStillChange) queueMicrotask(() => unsubscribe());
     });
   }
 
   #showResultToast({ id, lab, state }: RunView, name: string): void {
     const { router, toasts } = this.shell;
-    const text = words.snapshots;
+    const snapshotWords = words.snapshots;
     if (state === 'done') {
       const showSteps = () => router.go({ page: 'run', runId: id });
-      toasts.show({ mark: 'ok', title: text.saved(lab, name), action: { title: words.run.steps, run: showSteps } });
+      toasts.show({
+        mark: 'ok',
+        title: snapshotWords.saved(lab, name),
+        action: { title: words.run.steps, run: showSteps },
+      });
     }
     // No toast is needed on the lab's own page, which shows the steps of the failed run.
-    const isOnLab = router.route.page === 'lab' && router.route.lab === lab;
-    if (state !== 'failed' || isOnLab) return;
+    const isOnLabPage = router.route.page === 'lab' && router.route.lab === lab;
+    if (state !== 'failed' || isOnLabPage) return;
     const showLab = () => router.go({ page: 'lab', lab });
-    toasts.show({ mark: 'danger', title: text.notSaved(lab, name), action: { title: text.show, run: showLab } });
+    toasts.show({
+      mark: 'danger',
+      title: snapshotWords.notSaved(lab, name),
+      action: { title: snapshotWords.show, run: showLab },
+    });
   }
 
   /**
@@ -45,8 +54,11 @@ export class SnapshotTasks {
   async restore(snapshot: Snapshot): Promise<boolean> {
     const { lab, name } = snapshot;
     const { questions, router, stores } = this.shell;
-    const current = stores.lab(lab);
-    if (current !== undefined && !(await questions.ask(buildRestoreSnapshotQuestion(snapshot, current, Date.now()))))
+    const existingLab = stores.lab(lab);
+    if (
+      existingLab !== undefined &&
+      !(await questions.ask(buildRestoreSnapshotQuestion(snapshot, existingLab, Date.now())))
+    )
       return false;
     const started = await this.shell.attempt(this.shell.callApproved('snapshot.restore', { lab, name }));
     if (started === undefined) return false;

@@ -1,6 +1,9 @@
 import type { DatabaseInfo } from './database.ts';
 
-/** A role that users can give instead of a node's name. `gateway`: the node with a distributed gateway port. */
+/**
+ * A role that users can give instead of a node's name. `gateway` selects the OVN node that has a distributed gateway
+ * port.
+ */
 export type SelectableRole = 'leader' | 'follower' | 'gateway';
 
 /** The role names that every lab understands, whatever its product calls these roles. */
@@ -34,34 +37,34 @@ export interface ParsedRole<D> {
 }
 
 /** Converts a product's role name to the form that users type, e.g. `read-replica` for `Read replica`. */
-const toTypedForm = (word: string): string => word.toLowerCase().replaceAll(' ', '-');
+const toCommandLineForm = (word: string): string => word.toLowerCase().replaceAll(' ', '-');
 
 /**
- * Parses a role name, such as `primary` or `leader-nb`, for a lab with these databases. Undefined if it is no role. It
- * does not know the names of nodes.
+ * Parses a role name, such as `primary` or `leader-nb`, for a lab with these databases. Returns undefined if the word
+ * is no role name, e.g. the name of a node.
  */
 export function parseRoleName<D extends DatabaseWithRoleNames>(
   word: string,
   databases: readonly D[],
 ): ParsedRole<D> | undefined {
-  const unqualified = parseUnqualified(word, databases);
+  const unqualified = parseUnqualifiedRoleName(word, databases);
   if (unqualified !== undefined) return unqualified;
   // Otherwise, try the word as a role followed by `-` and the id of a database.
   for (const database of databases.filter(({ id }) => word.endsWith(`-${id}`))) {
-    const role = parseUnqualified(word.slice(0, -database.id.length - 1), [database])?.role;
+    const role = parseUnqualifiedRoleName(word.slice(0, -database.id.length - 1), [database])?.role;
     if (role === 'leader' || role === 'follower') return { role, databases: [database] };
   }
   return undefined;
 }
 
 /** Parses a role name that has no database suffix. A product's own name for a role wins over the general names. */
-function parseUnqualified<D extends DatabaseWithRoleNames>(
+function parseUnqualifiedRoleName<D extends DatabaseWithRoleNames>(
   word: string,
   databases: readonly D[],
 ): ParsedRole<D> | undefined {
   if (word === 'leader' || word === 'follower') return { role: word, databases: [] };
   for (const role of ['leader', 'follower'] as const) {
-    const matching = databases.filter(({ traits }) => toTypedForm(traits.words[role]) === word);
+    const matching = databases.filter(({ traits }) => toCommandLineForm(traits.words[role]) === word);
     if (matching.length > 0) return { role, databases: matching };
   }
   const general = Object.hasOwn(generalRoleNames, word) ? generalRoleNames[word] : undefined;
@@ -69,8 +72,8 @@ function parseUnqualified<D extends DatabaseWithRoleNames>(
 }
 
 /**
- * Returns the role that a word stands for, e.g. `leader` for `primary`. Without databases, only the general names have
- * one.
+ * Returns the role that a word stands for, e.g. `leader` for `primary`. Without databases, only
+ * {@link generalRoleNames} are recognised.
  */
 export const findRole = (word: string, databases: readonly DatabaseWithRoleNames[] = []): SelectableRole | undefined =>
   parseRoleName(word, databases)?.role;
@@ -83,19 +86,21 @@ export const qualifyRoleName = ({ id }: Pick<DatabaseWithRoleNames, 'id'>, word:
  * the qualified ones.
  */
 export function listRoleNames(databases: readonly DatabaseWithRoleNames[]): readonly string[] {
-  const listNames = ({ traits: { words, leaderless } }: DatabaseWithRoleNames) =>
-    (leaderless === true ? [words.follower] : [words.leader, words.follower]).map(toTypedForm);
+  const listProductRoleNames = ({ traits: { words: roleNames, leaderless } }: DatabaseWithRoleNames) =>
+    (leaderless === true ? [roleNames.follower] : [roleNames.leader, roleNames.follower]).map(toCommandLineForm);
   const qualified =
-    databases.length < 2 ? [] : databases.flatMap((one) => listNames(one).map((word) => qualifyRoleName(one, word)));
+    databases.length < 2
+      ? []
+      : databases.flatMap((one) => listProductRoleNames(one).map((word) => qualifyRoleName(one, word)));
   return [
     ...new Set([
       'leader',
       'follower',
-      ...databases.flatMap(listNames),
-      ...qualified.filter((word) => !isDoubled(word)),
+      ...databases.flatMap(listProductRoleNames),
+      ...qualified.filter((word) => !repeatsItself(word)),
     ]),
   ];
 }
 
 /** Whether a qualified name only repeats itself, because the database has the role's name, e.g. `replica-replica`. */
-const isDoubled = (word: string) => /^(.+)-\1$/.test(word);
+const repeatsItself = (word: string) => /^(.+)-\1$/.test(word);

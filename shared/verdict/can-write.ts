@@ -165,7 +165,7 @@ function listPartitionRequirements(
   const hasFailoverManager = database.promotedBy !== undefined;
   if (!hasFailoverManager || leader === null || managerCluster === undefined) return [];
   const { replicas: managerMembers, withoutQuorum, short: managerName, traits } = managerCluster.database;
-  const { state, voting: voters } = managerCluster.tally;
+  const { state, voting: workingVoters } = managerCluster.tally;
   const hasCutLinks = managerMembers.some(({ cutFrom }) => cutFrom !== undefined);
   if (state === 'unknown' || withoutQuorum === 'continues' || !hasCutLinks) return [];
 
@@ -173,8 +173,9 @@ function listPartitionRequirements(
   // The manager's voters can be its own daemons, which need all links among them. Or they form an external store such
   // as etcd, and then it is enough that the node reaches one of them.
   const isOnQuorumSide = (node: string) =>
-    voters.includes(node) ||
-    (traits.needsAllLinks !== true && voters.some((voter) => findUnreachablePeers(node)?.includes(voter) !== true));
+    workingVoters.includes(node) ||
+    (traits.needsAllLinks !== true &&
+      workingVoters.some((voter) => findUnreachablePeers(node)?.includes(voter) !== true));
   const isLeaderCutOff = !isOnQuorumSide(leader) && findUnreachablePeers(leader) !== undefined;
   const stopsWithoutQuorum = withoutQuorum === undefined;
   if (isLeaderCutOff && stopsWithoutQuorum)

@@ -11,23 +11,24 @@ const pollIntervalMs = 3000;
 
 /**
  * Tracks whether an observed lab has an open run: an unfinished trial or change that either belongs to another process,
- * or was interrupted. While there is none, it only polls when the nodes or links change.
+ * or was interrupted. While there is none, it only polls when `poll` is called, which the caller does when nodes or
+ * links change.
  */
 export class OpenRunWatch {
-  /** The warning about that run, or null if there is none. Undefined until the initial poll has finished. */
+  /** The warning about the open run, or null if there is none. Undefined while that is not known yet. */
   #warning: Warning | null | undefined;
   #isPolling = false;
   #isAnotherPollRequested = false;
   #isClosed = false;
   #timer: NodeJS.Timeout | undefined;
 
-  /** @param assumed null to assume that there is no such run until the initial poll has finished */
+  /** @param initialWarning pass null to assume that there is no open run until the initial poll has finished */
   constructor(
     private readonly readWarning: () => Promise<Warning | null>,
     private readonly onChange: () => void,
-    assumed?: null,
+    initialWarning?: null,
   ) {
-    this.#warning = assumed;
+    this.#warning = initialWarning;
   }
 
   get settled(): boolean {
@@ -36,8 +37,12 @@ export class OpenRunWatch {
 
   /** Polls now, or again after the poll that is in progress. */
   poll(): void {
-    this.#isAnotherPollRequested = this.#isPolling;
-    if (!this.#isPolling) void this.#pollOnce();
+    if (this.#isPolling) {
+      this.#isAnotherPollRequested = true;
+      return;
+    }
+    this.#isAnotherPollRequested = false;
+    void this.#pollOnce();
   }
 
   close(): void {
@@ -46,8 +51,8 @@ export class OpenRunWatch {
   }
 
   /**
-   * Adds the warning about the open run to a view. Before the initial poll, a complete lab is shown as `unknown`,
-   * because an interrupted proof would make it incomplete.
+   * Adds the warning about the open run to a view. Before the initial poll, the state `complete` is shown as `unknown`,
+   * because the poll may find an interrupted proof, which makes the lab `incomplete`.
    */
   mark(view: LabView): LabView {
     const warning = this.#warning;
@@ -74,7 +79,7 @@ export class OpenRunWatch {
     try {
       this.#warning = await this.readWarning();
     } catch (error) {
-      // Ignore the error: the nodes' states already show that their engine does not respond.
+      // Ignore the error: the view already shows that the engine does not respond.
       if (!(error instanceof LabError)) throw error;
       this.#warning ??= null;
     } finally {

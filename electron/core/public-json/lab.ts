@@ -11,12 +11,17 @@ import { warningKeys } from './advice.ts';
 import { databaseKeys, observedKeys } from './database.ts';
 import { fromModelKey, type JsonKeys } from './keys.ts';
 
-/** A lab's view together with its verdict. The text of `headline` can depend on the current time. */
+/**
+ * A lab's view together with its verdict. `headline` is the verdict as it is worded at this moment, which can depend on
+ * the current time.
+ */
 export interface LabViewWithVerdict extends LabView {
   readonly verdict: VerdictSummary;
   readonly headline: Pick<VerdictSummary, 'text' | 'detail' | 'mark'>;
 }
 
+// Each table below lists the keys that are published, with their types. A `flag` is true or absent, `any` is an object
+// whose keys are data, and `[table]` is a list. See `JsonKeys` for the details.
 const linkStateKeys: JsonKeys<LinkState, Json.LinkState> = {
   from: 'text',
   to: 'text',
@@ -102,7 +107,7 @@ const logicalKeys: JsonKeys<LogicalView, Json.Logical> = {
   sb: observedKeys,
 };
 
-/** The public JSON keys of an action in a lab file. */
+/** The public JSON keys of a follow-up action in a lab file. */
 export const nextActionKeys: JsonKeys<NextAction, Json.NextAction> = { do: 'text', on: 'text', with: 'any' };
 
 const labRequestKeys: JsonKeys<LabRequest, Json.LabRequest> = {
@@ -129,8 +134,7 @@ export const verdictKeys: JsonKeys<VerdictSummary, Json.Verdict> = {
 
 /**
  * The public JSON keys of a lab, as `quorate inspect` prints it and as conditions (such as those of `quorate wait`)
- * query it. `entities` is omitted here, because it has a different form in each. See `keys.ts` for how to read the
- * table.
+ * query it. `entities` is omitted here, because the output and the conditions use different forms of it.
  */
 export const labJsonKeys: JsonKeys<Omit<LabViewWithVerdict, 'entities'>, Omit<Json.Lab, 'entities'>> = {
   name: 'text',

@@ -20,14 +20,15 @@ export function resolveArguments(
   return args.map((word) => (typeof word === 'string' ? word : (captured.get(word.captured) ?? '')));
 }
 
-/** A command to run in a node. `words` is its argv, as a user would type it. */
+/** A command to run in a node. */
 export interface NodeCommand {
   readonly node: string;
   /**
-   * The name of a captured value that holds the node's name, if the node is known only while the plan runs. Until then,
+   * If the node is known only while the plan runs: the name of the captured value that identifies it. Until then,
    * `node` is shown.
    */
   readonly nodeFrom?: string;
+  /** The command's argv, as a user would type it. */
   readonly words: readonly CommandArgument[];
   /** The command's environment variables, in addition to those of the node. */
   readonly environment?: Readonly<Record<string, CommandArgument>>;
@@ -38,8 +39,8 @@ export interface NodeCommand {
     /** Captures only the last line. */
     readonly lastLineOnly?: true;
     /**
-     * Set if nothing is known about the value's format. It is then also treated as a secret if it looks like one, and a
-     * secret is masked in full.
+     * Set if nothing is known about the value's format. The value then also counts as a secret if it looks like one,
+     * and no part of such a secret is shown.
      */
     readonly hasUnknownFormat?: true;
   };
@@ -48,8 +49,8 @@ export interface NodeCommand {
    */
   readonly stdin?: readonly CommandArgument[];
   /**
-   * The command's stdin, if that is too long to be shown. The displayed line ends with `< NAME` instead. Not for plans
-   * that are exported as a script.
+   * An alternative to `stdin` for a text that is too long to be shown. The displayed command ends with `< NAME`
+   * instead. Not for plans that are exported as a script.
    */
   readonly input?: { readonly name: string; readonly text: string };
   /**
@@ -96,7 +97,7 @@ export interface NodeCommandResult {
   readonly stderr: string;
 }
 
-/** The maximum number of characters of output that {@link Operator.read} retains. */
+/** The maximum number of characters of output that {@link Operator.runWithLargeOutput} retains. */
 export const maxReadOutputChars = 256 * 2 ** 20;
 
 /**
@@ -110,10 +111,7 @@ export interface Operator {
    * @throws LabError 'command/failed' | 'command/timeout'
    */
   run(command: NodeCommand): Promise<string>;
-  /**
-   * Like `run`, for a command with large output, such as a database dump. The output is not trimmed, and users see only
-   * its errors.
-   */
+  /** Like `run`, e.g. for a database dump. The output is not trimmed, and users see only the command's errors. */
   read(command: NodeCommand): Promise<string>;
   /**
    * Runs a command whose failure is a valid result, and returns its exit code and output.
@@ -147,7 +145,8 @@ interface StepBase {
   readonly id: string;
   readonly title: string;
   /**
-   * The node whose warnings can explain a failure. Not needed if the node is part of `id`, or runs the step's commands.
+   * The node whose warnings can explain a failure of the step. Not needed if the node's name is part of `id`, or if the
+   * step's commands run on that node.
    */
   readonly node?: string;
   /** The timeout of the whole step, in milliseconds. */
@@ -182,17 +181,20 @@ export type Step =
   /** Creates networks, one after the other. */
   | (StepBase & { readonly kind: 'networks'; readonly networks: readonly NetworkSpec[] })
   /**
-   * Creates all nodes in parallel, then starts them in parallel. If a lab has a node that was never started, its deploy
-   * therefore did not finish. The node `startFirst` is started before the others. Set it if the others connect to that
-   * node as soon as they run: connecting to an address that does not exist yet costs a second.
+   * Creates all nodes in parallel, then starts them in parallel. So a node that was never started shows that its lab's
+   * deploy did not finish.
    */
   | (StepBase & {
       readonly kind: 'nodes';
       readonly nodes: readonly NodeSpec[];
+      /**
+       * Set if the other nodes connect to this one at once. Connecting to an address that does not exist yet costs a
+       * second.
+       */
       readonly startFirst?: string;
       /**
-       * The short names of nodes whose containers are removed first. An undo keeps their new containers, so that the
-       * lab loses no node.
+       * The short names (e.g. `node-2`) of nodes whose old containers are removed first. An undo keeps their new
+       * containers, so that the lab loses no node.
        */
       readonly replacedNodes?: readonly string[];
       /** The commands that inform the other nodes after an undo has removed these nodes. */
@@ -200,8 +202,7 @@ export type Step =
     })
   /**
    * Runs the chains in parallel, and the commands of each chain one after the other. A non-zero exit code fails the
-   * step. `undo` reverts what the commands changed on other nodes; it is not needed if removing the step's nodes is
-   * enough.
+   * step.
    */
   | (StepBase & {
       readonly kind: 'commands';
@@ -211,6 +212,7 @@ export type Step =
        * as a refusal, 'input/invalid'.
        */
       readonly isCheck?: true;
+      /** Reverts what the commands have changed. Not needed if the undo removes all nodes that they have changed. */
       readonly undo?: readonly NodeCommand[];
       /**
        * Whether the output of a failed `undo` command means that there was nothing to undo. Other failures are reported
@@ -225,9 +227,10 @@ export type Step =
       /**
        * Marks a point of no return: earlier steps must not be undone once this one has had its effect. For example,
        * starting the old primary after a promotion would cause a split brain. If this step fails, its own `undo` runs
-       * first, and then the command `hadNoEffect`. Earlier steps are undone only if that command is given and succeeds.
+       * first. Earlier steps are then undone only if `noEffectCheck` is given and succeeds.
        */
       readonly noWayBack?: {
+        /** A command that succeeds if the step has had no effect. */
         readonly hadNoEffect?: NodeCommand;
         /** Defers a cancellation until the next `wait` step, because the lab would otherwise be left half changed. */
         readonly mustFinish?: true;
@@ -264,7 +267,7 @@ export type Step =
     })
   /**
    * Runs commands that depend on the output of earlier ones, e.g. to compare two replicas before one is erased. `run`
-   * throws to refuse the rest of the plan, and otherwise returns a description of its result. `timeout` applies to each
+   * throws to stop the plan, and otherwise returns a description of its result. Here, `timeout` applies to each
    * command. The step can be neither undone nor exported as a script, so do not use it in the deploy of a new lab.
    */
   | (StepBase & {
@@ -280,7 +283,7 @@ export type Step =
     })
   /**
    * Waits until `unmet` returns null for the observed lab. Until then, `unmet` returns a description of what is still
-   * missing. `script` has the commands that wait for the same condition in an exported script.
+   * missing. In an exported script, `exportedCommands` wait for the same condition.
    */
   | (StepBase & {
       readonly kind: 'wait';
@@ -313,8 +316,8 @@ export type Step =
       readonly undo?: 'stop' | 'pause' | 'reconnect';
     })
   /**
-   * Runs a function in the backend instead of commands in a node, e.g. to inject a drill's fault. `lines` are the
-   * equivalent commands that a user would type.
+   * Runs a function in the backend instead of commands in a node, e.g. to inject a drill's fault. `commandLines` are
+   * the equivalent commands that a user would type.
    */
   | (StepBase & {
       readonly kind: 'work';
@@ -344,7 +347,10 @@ export type StepOf<K extends Step['kind']> = Extract<Step, { readonly kind: K }>
 /** Whether a step only checks that the rest of its plan can work. */
 export const isCheckStep = (step: Step): boolean => step.kind === 'commands' && step.isCheck === true;
 
-/** Lists the nodes in which a step runs commands or copies files. For a wait, these are the nodes of its `script`. */
+/**
+ * Lists the nodes in which a step runs commands or copies files. For a wait, these are the nodes of its
+ * `exportedCommands`.
+ */
 export function listStepNodes(step: Step): readonly string[] {
   if (step.kind === 'commands') return step.chains.flat().map(({ node }) => node);
   if (step.kind === 'wait') return step.script.map(({ node }) => node);

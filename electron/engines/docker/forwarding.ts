@@ -7,8 +7,8 @@ import type { UnsupportedFeature } from '../specs.ts';
 /** Reads the packet filter of this machine. Tests pass their own. */
 export interface PacketFilter {
   /**
-   * Returns `1` if iptables also filters packets between ports of the same bridge, and null if the kernel does not have
-   * this setting.
+   * Returns the kernel setting `bridge-nf-call-iptables`, or null if there is none. It is `1` if iptables also filters
+   * packets between ports of the same bridge.
    */
   readBridgeFilterSetting(): Promise<string | null>;
   /** Output of `iptables -S`; null without permission or without iptables. */
@@ -18,7 +18,7 @@ export interface PacketFilter {
 }
 
 /** Runs a program and returns its stdout, or null if it fails. */
-async function run(program: string, ...args: readonly string[]): Promise<string | null> {
+async function readCommandOutput(program: string, ...args: readonly string[]): Promise<string | null> {
   const env = { ...process.env, PATH: `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin` };
   return promisify(execFile)(program, args, { env, timeout: 2000 }).then(
     ({ stdout }) => stdout,
@@ -26,17 +26,16 @@ async function run(program: string, ...args: readonly string[]): Promise<string 
   );
 }
 
-const thisMachine: PacketFilter = {
+const localPacketFilter: PacketFilter = {
   readBridgeFilterSetting: () => readFile('/proc/sys/net/bridge/bridge-nf-call-iptables', 'utf8').catch(() => null),
-  rules: () => run('iptables', '-S'),
-  usesNftables: async () => (await run('nft', 'list', 'tables'))?.includes('table inet netavark') === true,
+  rules: () => readCommandOutput('iptables', '-S'),
+  usesNftables: async () =>
+    (await readCommandOutput('nft', 'list', 'tables'))?.includes('table inet netavark') === true,
 };
 
-/**
- * Match rules as `collectChainRules` formats them. The first accepts traffic between all Podman bridges, e.g.
- * `-i podman+ -o podman+ -j ACCEPT`. The second accepts all traffic from these bridges, e.g. `-i podman+ -j ACCEPT`.
- */
+/** Matches a rule from {@link collectChainRules} that accepts traffic between all Podman bridges. */
 const acceptBetweenBridgesPattern = /^(-i podman\+ )?(-o podman\+ )?-j ACCEPT$/m;
+/** Matches a rule from {@link collectChainRules} that accepts all traffic from Podman bridges. */
 const acceptOutgoingPattern = /^(-i podman\+ )?-j ACCEPT$/m;
 
 /**
@@ -62,10 +61,10 @@ function collectChainRules(allRules: string, chain: string): string {
  *   and the only network of LXD labs. If iptables also filters bridged packets, these networks do not work.
  * - With nftables (Debian 13, Fedora 41), netavark has a table of its own. Packets that it accepts are still dropped by
  *   FORWARD, so nodes cannot reach external networks either (github.com/containers/netavark issue 977).
- * @returns at most one entry, which has no abilities and no fix if the rules could not be read
+ * @returns at most one problem, with the `abilities` that nodes lose. If the rules cannot be read, it is only a warning
  */
 export async function detectForwardingProblems(
-  filter: PacketFilter = thisMachine,
+  filter: PacketFilter = localPacketFilter,
 ): Promise<readonly UnsupportedFeature[]> {
   const [bridgeFilterSetting, usesNftables] = await Promise.all([
     filter.readBridgeFilterSetting(),

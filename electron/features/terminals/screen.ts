@@ -7,10 +7,10 @@ import { findIncompleteTail } from './incomplete-tail.ts';
 const scrollbackLines = 10_000;
 
 /**
- * How many trailing bytes are retained in case an escape sequence is incomplete. Longer sequences, e.g. images, are
- * lost if a page attaches in the middle of one.
+ * How many of the latest bytes of output are retained, in case they end in an incomplete escape sequence. Longer
+ * sequences, e.g. images, are lost if a page attaches in the middle of one.
  */
-const tailBytes = 4096;
+const maxTailBytes = 4096;
 
 /**
  * Private modes that SerializeAddon 0.14 does not save (see its `_serializeModes`), with their defaults: cursor
@@ -50,7 +50,7 @@ export class HeadlessScreen {
     // Use the same character widths as the page. Otherwise text after an emoji would move after a reload.
     this.#terminal.loadAddon(new Unicode11Addon() as unknown as Addon);
     this.#terminal.unicode.activeVersion = '11';
-    // The handlers below only observe. Their result tells xterm to process the sequence as usual.
+    // The handlers below only observe. Returning false lets xterm process the sequence as usual.
     const isHandled = false;
     // Track the extra modes: `CSI ? MODE h` (DECSET) sets a mode, and `CSI ? MODE l` (DECRST) resets it.
     for (const final of ['h', 'l']) {
@@ -74,16 +74,13 @@ export class HeadlessScreen {
   }
 
   /**
-   * How many of the latest lines the screen can hold, including its scrollback. A caller can safely drop plain text
-   * that is followed by this many lines, since it would scroll away.
-   * It is Infinity, so that nothing is dropped, while bytes are pending, an escape sequence is incomplete, or new lines
-   * do not scroll the whole screen.
+   * How many lines the screen holds, including its scrollback. A caller can drop plain text that is followed by this
+   * many lines, since it would scroll away anyway. Returns Infinity while dropping text is not safe.
    */
   get capacityInLines(): number {
-    const isIncomplete = findIncompleteTail(this.#tail) < this.#tail.length;
-    return this.#pendingBytes === 0 && !isIncomplete && this.scrollsWholeScreen
-      ? scrollbackLines + this.#terminal.rows
-      : Infinity;
+    const endsInsideSequence = findIncompleteTail(this.#tail) < this.#tail.length;
+    const isDroppingSafe = this.#pendingBytes === 0 && !endsInsideSequence && this.scrollsWholeScreen;
+    return isDroppingSafe ? scrollbackLines + this.#terminal.rows : Infinity;
   }
 
   /** Whether new lines move the whole screen into the scrollback, as far as the output has been processed. */
@@ -114,22 +111,22 @@ export class HeadlessScreen {
     this.#pendingBytes += bytes.length;
     this.#terminal.write(bytes, () => {
       this.#pendingBytes -= bytes.length;
-      this.#keepTail(bytes);
+      this.#updateTail(bytes);
       onDone?.();
     });
   }
 
   /**
    * Once everything written so far has been processed, calls back with bytes that redraw it: scrollback, screen, modes,
-   * and the beginning of an incomplete escape sequence. Later output is not included, and has to be sent after them.
+   * and the beginning of an incomplete escape sequence. The caller has to send any later output after these bytes.
    */
-  snapshot(onSnapshot: (bytes: Uint8Array) => void): void {
+  snapshot(onSerialised: (bytes: Uint8Array) => void): void {
     // The callback of an empty write runs after all earlier writes have been processed.
     this.#terminal.write('', () => {
       const changedModes = [...this.#extraModeStates].filter(([mode, isSet]) => extraModes.get(mode) !== isSet);
       const modeSequences = changedModes.map(([mode, isSet]) => `\x1b[?${mode}${isSet ? 'h' : 'l'}`).join('');
-      const drawn = Buffer.from(this.#serializer.serialize({ scrollback: scrollbackLines }) + modeSequences);
-      onSnapshot(Buffer.concat([drawn, this.#tail.subarray(findIncompleteTail(this.#tail))]));
+      const redrawBytes = Buffer.from(this.#serializer.serialize({ scrollback: scrollbackLines }) + modeSequences);
+      onSerialised(Buffer.concat([redrawBytes, this.#tail.subarray(findIncompleteTail(this.#tail))]));
     });
   }
 
@@ -141,9 +138,9 @@ export class HeadlessScreen {
     this.#terminal.dispose();
   }
 
-  #keepTail(bytes: Uint8Array): void {
+  #updateTail(bytes: Uint8Array): void {
     // Copy the tail, so that the much larger buffers of the engine can be freed.
-    const joined = bytes.length >= tailBytes ? bytes : Buffer.concat([this.#tail, bytes]);
-    this.#tail = joined.slice(Math.max(0, joined.length - tailBytes));
+    const joined = bytes.length >= maxTailBytes ? bytes : Buffer.concat([this.#tail, bytes]);
+    this.#tail = joined.slice(Math.max(0, joined.length - maxTailBytes));
   }
 }

@@ -2,7 +2,7 @@ import type { RpcFrame, Transport } from '../../../shared/rpc/transport.ts';
 
 /**
  * Creates both ends of an RPC transport within this process, so that the command line uses the backend in the same way
- * as a page. Frames arrive asynchronously.
+ * as the app's window. Frames arrive asynchronously.
  */
 export function createMemoryTransports(): readonly [Transport, Transport] {
   const ends = [new MemoryEndpoint(), new MemoryEndpoint()] as const;
@@ -15,16 +15,16 @@ class MemoryEndpoint implements Transport {
   other: MemoryEndpoint | null = null;
   #onFrame: (frame: RpcFrame) => void = () => undefined;
   #onClose: (reason: string) => void = () => undefined;
-  #closed = false;
-  #buffered = 0;
+  #isClosed = false;
+  #bufferedLength = 0;
 
   send(frame: RpcFrame): void {
-    const other = this.other;
-    if (this.#closed || !other) return;
-    this.#buffered += frame.length;
+    const peer = this.other;
+    if (this.#isClosed || !peer) return;
+    this.#bufferedLength += frame.length;
     setImmediate(() => {
-      this.#buffered -= frame.length;
-      if (!other.#closed) other.#onFrame(frame);
+      this.#bufferedLength -= frame.length;
+      if (!peer.#isClosed) peer.#onFrame(frame);
     });
   }
 
@@ -37,14 +37,14 @@ class MemoryEndpoint implements Transport {
   }
 
   close(): void {
-    if (this.#closed) return;
+    if (this.#isClosed) return;
     // Frames that were sent earlier must arrive first, as on a socket.
     setImmediate(() => this.other?.close());
-    this.#closed = true;
+    this.#isClosed = true;
     this.#onClose('');
   }
 
   buffered(): number {
-    return this.#buffered;
+    return this.#bufferedLength;
   }
 }

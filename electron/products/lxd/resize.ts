@@ -35,17 +35,18 @@ export function planLxdMemberAddition(
   const settings = readLxdSettings(dialect, request);
   const addresses = getNodeAddresses(node, subnets);
   const members = listLxdMemberNodes(lab);
-  const nodeKind = { ...lxdNode(request, image), labels: { [labelKeys.added]: 'yes' } };
-  const createNodeStep = nodesStep(request, [addresses], nodeKind);
-  if (!settings.form && members.size === 0) return [createNodeStep, daemonsReadyStep(dialect, [addresses])];
+  const nodeTemplate = { ...lxdNode(request, image), labels: { [labelKeys.added]: 'yes' } };
+  const createNodeStep = nodesStep(request, [addresses], nodeTemplate);
+  const isLabWithoutCluster = !settings.form && members.size === 0;
+  if (isLabWithoutCluster) return [createNodeStep, daemonsReadyStep(dialect, [addresses])];
   const peer = requirePeer(lab, members, node);
   const hasRunBefore = lab.found.nodes.some((found) => found.node === node && found.state !== 'created');
   const joinPreseed = getJoinTemplateForAddedNode(settings);
-  // The row of a join that hung is not in the member list, so `cluster remove` does not find it and it is deleted
-  // separately.
-  const undo = [removeMember(dialect, peer, node, /* force */ true), removePendingRow(dialect, peer, node)];
-  // A node that is listed as a member but does not respond has hung during its join. Such a node has no data yet and
-  // its configuration may be incomplete, so it joins again.
+  // A join that hung leaves a pending row in the cluster's database. `cluster remove` does not find that row, so it is
+  // deleted separately.
+  const undoCommands = [removeMember(dialect, peer, node, /* force */ true), removePendingRow(dialect, peer, node)];
+  // A node that is listed as a member but does not serve the API has hung during its join. Such a node has no data yet
+  // and its configuration may be incomplete, so it joins again.
   const hasJoined = members.has(node) && listNodesServingApi(lab.view).includes(node);
   return [
     createNodeStep,
@@ -54,7 +55,13 @@ export function planLxdMemberAddition(
     ...(hasJoined ? [] : [memberOnlineStep(dialect, peer)]),
     ...(hasJoined
       ? []
-      : lxdJoinSteps(dialect, getNodeAddresses(peer, subnets), addresses, { ...settings, join: joinPreseed }, undo)),
+      : lxdJoinSteps(
+          dialect,
+          getNodeAddresses(peer, subnets),
+          addresses,
+          { ...settings, join: joinPreseed },
+          undoCommands,
+        )),
     memberJoinedStep(dialect, [...new Set([...members, node])].toSorted(), node),
     memberConfigStep(dialect, peer, node),
   ];
@@ -79,7 +86,7 @@ export function planLxdMemberRemoval(dialect: LxdDialect, lab: LabContext & Remo
     timeout: 60_000,
     nodes: [node],
   };
-  const waitForRemovalStep = (peer: string): Step => ({
+  const buildWaitForRemovalStep = (peer: string): Step => ({
     kind: 'wait',
     id: `without:${node}`,
     title: `Wait until ${node} is removed from all lists`,
@@ -88,29 +95,29 @@ export function planLxdMemberRemoval(dialect: LxdDialect, lab: LabContext & Remo
     unmet: (currentView) => describeUnmetRemoval(currentView, node),
     script: [lxdClientCommand(dialect, peer, 'cluster', 'list')],
   });
-  const awaitingUpgrade = listNodesAwaitingUpgrade(view, node);
-  const [firstWaiting] = awaitingUpgrade;
-  // The node is the last one with the older version, and the others serve no requests while they wait for its upgrade.
-  if (firstWaiting !== undefined)
+  const upgradedNodes = listNodesAwaitingUpgrade(view, node);
+  const [upgradedPeer] = upgradedNodes;
+  // The node is the last one with the older version. The upgraded nodes serve no requests while they wait for it.
+  if (upgradedPeer !== undefined)
     return [
-      ...guardLocalData(dialect, lab, 'unknown'),
+      ...guardLocalData(dialect, lab, /* inventory */ 'unknown'),
       ...planLastOutdatedRemoval(dialect, view, {
         place: getNodeAddresses(node, subnets),
-        waiting: awaitingUpgrade,
+        waiting: upgradedNodes,
         force,
       }),
       removeContainerStep,
-      waitForRemovalStep(firstWaiting),
+      buildWaitForRemovalStep(upgradedPeer),
     ];
-  // Members that wait for an upgrade serve no clients, but they still vote.
+  // Members that wait for the upgrade of others serve no clients, but they still vote.
   const viewWithAllVotes = { ...view, databases: view.databases.map(withBlockedVoters) };
   // Without quorum, no daemon lists the members, so an empty list does not mean that there is no cluster.
   const isClusterWithoutMemberList =
     view.members.length === 0 && viewWithAllVotes.databases.some((database) => getQuorum(database).members.length > 1);
   if (isClusterWithoutMemberList) refuseQuorumLoss(viewWithAllVotes, node, ['dqlite']);
   const members = listLxdMemberNodes(lab);
-  if (!readLxdSettings(dialect, request).form && members.size === 0)
-    return [...guardLocalData(dialect, lab, 'unknown'), removeContainerStep];
+  const isLabWithoutCluster = !readLxdSettings(dialect, request).form && members.size === 0;
+  if (isLabWithoutCluster) return [...guardLocalData(dialect, lab, /* inventory */ 'unknown'), removeContainerStep];
   const isMember = members.has(node);
   const isLastNode = view.nodes.length <= 1;
   if (isMember || isLastNode) refuseQuorumLoss(viewWithAllVotes, node, ['dqlite']);
@@ -122,8 +129,10 @@ export function planLxdMemberRemoval(dialect: LxdDialect, lab: LabContext & Remo
         removePendingRow(dialect, peer, node),
         ...listLeftoverAddresses(view, node).map((address) => removeRaftServer(dialect, peer, address)),
       ];
+  // Only for a member does the cluster's database list the node's instances and volumes.
+  const inventory = isMember ? 'known' : 'unknown';
   return [
-    ...guardLocalData(dialect, lab, isMember ? 'known' : 'unknown'),
+    ...guardLocalData(dialect, lab, inventory),
     commandsStep(
       `leave:${node}`,
       isMember ? `Remove ${node} from the cluster` : `Remove the unfinished join of ${node}`,
@@ -136,7 +145,7 @@ export function planLxdMemberRemoval(dialect: LxdDialect, lab: LabContext & Remo
       },
     ),
     removeContainerStep,
-    waitForRemovalStep(peer),
+    buildWaitForRemovalStep(peer),
   ];
 }
 

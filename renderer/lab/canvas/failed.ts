@@ -5,10 +5,10 @@ const isFailureState = (state: string | null): boolean =>
   /^(error|errored|unavailable|failed|broken)$/i.test(state ?? '');
 
 /**
- * Whether an object of the product (such as an instance or a storage pool) has failed on any node or, if `node` is
- * given, on that node.
+ * Whether an entity (an object of the product, such as an instance) has failed as a whole or on a node.
+ * @param node the only node to consider; by default, all
  */
-export function hasEntityFailed({ state, on }: EntityView, node?: string): boolean {
-  const nodeStates = on.filter((one) => node === undefined || one.node === node).map((one) => one.state);
+export function hasEntityFailed({ state, on: placements }: EntityView, node?: string): boolean {
+  const nodeStates = placements.filter((one) => node === undefined || one.node === node).map((one) => one.state);
   return isFailureState(state) || nodeStates.some(isFailureState);
 }

@@ -35,7 +35,7 @@
   const results = ['acknowledged', 'refused', 'unknown', 'lost'] as const;
 </script>
 
-<ConductedPanel {run} {lab} {title} about={words.writes(view.database)} texts={words} {onClose}>
+<ConductedPanel {run} {lab} {title} subtitle={words.writes(view.database)} texts={words} {onClose}>
   <div class="body">
     {#if run.error !== undefined}<Failure error={run.error} />{/if}
     <div class="result" aria-live="polite">

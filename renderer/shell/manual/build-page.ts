@@ -17,17 +17,19 @@ const plainTags: Readonly<Partial<Record<Nodes['type'], string>>> = {
 };
 
 /**
- * Converts a Markdown page of the manual into what the app shows: its title, its content, its sections for the search,
- * and its table of contents (`listed`). Only the build runs this, so the app needs no Markdown parser.
- * The content is a tree of pieces. A piece is a text or an HTML element.
+ * Converts a Markdown page of the manual into what the app shows: its title, its table of contents, its sections for
+ * the search, and its content as JSON. Only the build runs this, so the app needs no Markdown parser. The content is a
+ * tree of pieces. A piece is a text or an HTML element.
  */
 export function buildManualPage(markdown: string): BuiltManualPage {
   const pieces = convertNode(fromMarkdown(markdown, { extensions: [gfm()], mdastExtensions: [gfmFromMarkdown()] }));
   const elements = listManualElements(pieces);
   // The title is the first heading, up to a colon. Only headings have an anchor.
-  const [title = ''] = getText(elements.find(({ anchor }) => anchor !== undefined) ?? '').split(':');
+  const firstHeading = elements.find(({ anchor }) => anchor !== undefined);
+  const [title = ''] = getText(firstHeading ?? '').split(':');
   return {
     title,
+    // The table of contents.
     listed: listContentsGroups(elements),
     sections: listSections(elements),
     json: JSON.stringify(pieces),
@@ -39,8 +41,8 @@ const listFirstCellElements = (elements: readonly ManualElement[]): readonly Man
   listManualElements(elements.flatMap(({ tag, children }) => (tag === 'tr' ? children.slice(0, 1) : [])));
 
 /**
- * Reads the table of contents. A row whose first cell is bold starts a group, and rows whose first cell is empty add
- * their links to that group. Any other row ends the group.
+ * Reads the table of contents from the page's tables. A row whose first cell is bold starts a group. That row, and the
+ * following rows whose first cell is empty, add their links to the group. Any other row ends the group.
  */
 function listContentsGroups(elements: readonly ManualElement[]): readonly ManualContentsGroup[] {
   const groups: { title: string; urls: string[] }[] = [];
@@ -59,8 +61,8 @@ function listContentsGroups(elements: readonly ManualElement[]): readonly Manual
 }
 
 /**
- * Splits a page at its headings. A section's search keywords (`keys`) are the inline code in the first column of its
- * tables, such as the names of settings.
+ * Splits a page at its headings. A section's search keywords are the inline code in the first column of its tables,
+ * such as the names of settings.
  */
 function listSections(elements: readonly ManualElement[]): readonly ManualSection[] {
   const headings = elements.flatMap((element, position) =>

@@ -3,18 +3,18 @@ import { dataPart, dataRequest, transferId, type DataPreview, type SavedData } f
 import type { Snapshot } from '../../model/snapshot.ts';
 import { uploadPart, uploadStart, uploadTarget } from '../../model/upload.ts';
 
-const snapshotName = v.strictObject({ lab: v.string(), name: v.string() });
+const snapshotReference = v.strictObject({ lab: v.string(), name: v.string() });
 
 /** The calls for snapshots, saved data and uploads. */
 export const dataCalls = {
   /** Returns which of the names already exist in a folder of a node. */
   'upload.existing': v.strictObject(uploadTarget),
   /**
-   * Begins to copy files into a node. They take effect only at `upload.end`. The upload is cancelled if no part arrives
-   * for a minute.
+   * Begins to copy files into a node. Their content is sent in parts with `upload.write`, and they take effect only at
+   * `upload.end`. The upload is cancelled if no part arrives for a minute.
    */
   'upload.start': uploadStart,
-  /** Returns when the node has room for the next part. */
+  /** Sends one part. Returns when the node has room for the next. */
   'upload.write': uploadPart,
   'upload.end': v.strictObject({ id: v.string() }),
   'upload.cancel': v.strictObject({ id: v.string() }),
@@ -23,9 +23,12 @@ export const dataCalls = {
   /** Saves all nodes of a lab at the same moment. The default name is the next free one, e.g. `snapshot-2`. */
   'snapshot.take': v.strictObject({ lab: v.string(), name: v.optional(v.string()), force: v.optional(v.boolean()) }),
   /** Restores a lab to a snapshot. Also works for destroyed labs. */
-  'snapshot.restore': snapshotName,
-  'snapshot.remove': snapshotName,
-  /** Begins a save or a load. `transfer-data.ts` makes these calls in their order. */
+  'snapshot.restore': snapshotReference,
+  'snapshot.remove': snapshotReference,
+  /**
+   * Begins to save or load a lab's data. A load continues with `data.write`, `data.preview` and `data.load`, and a save
+   * with `data.save` and `data.read`. Both end with `data.close`.
+   */
   'data.open': dataRequest,
   'data.write': dataPart,
   /** Lets the product check the uploaded files. Returns what `data.load` would do, and changes nothing. */

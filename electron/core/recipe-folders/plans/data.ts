@@ -9,9 +9,10 @@ import { getStepMembers } from './members.ts';
 /** Implements saving and loading data (`quorate data`) for a recipe folder, with the scripts under its key `data`. */
 export function buildFolderRecipeData(
   file: RecipeFile,
-  { switch: switchSteps, user, programs, ...scripts }: FileData,
+  { switch: switchSteps, user, programs: helperPrograms, ...scripts }: FileData,
 ): RecipeData {
-  // Plans the recipe's `switch` steps, which make all members use the loaded data. They run for one working member.
+  // Plans the recipe's `switch` steps, which make all members use the loaded data. They are planned once, with the
+  // first working member as their node.
   const switchOver = (lab: LabContext) => {
     const members = getStepMembers(file, lab.view);
     return new FileStepPlanner(lab).plan({
@@ -23,7 +24,7 @@ export function buildFolderRecipeData(
   };
   return scriptedData({
     ...scripts,
-    ...(programs && { programs: () => programs }),
+    ...(helperPrograms === undefined ? {} : { programs: () => helperPrograms }),
     database: getMainDatabase(file).id,
     ...(user === null ? {} : { asUser: ['as-user', user] }),
     ...(switchSteps.length === 0 ? {} : { switchOver }),

@@ -17,37 +17,42 @@ const listFormedDatabases = ({ databases }: Pick<LabView, 'databases'>) =>
  */
 export function refuseJoin(view: Pick<LabView, 'databases'>): void {
   for (const database of listFormedDatabases(view)) {
-    const [why, fix] = findJoinObstacle(database) ?? [];
-    if (fix !== undefined)
-      throw new LabError('input/invalid', `No node can join, because ${database.short} ${why}.`, {
-        field: 'node',
-        fix,
-      });
+    const obstacle = findJoinObstacle(database);
+    if (obstacle === null) continue;
+    const [why, fix] = obstacle;
+    throw new LabError('input/invalid', `No node can join, because ${database.short} ${why}.`, {
+      field: 'node',
+      fix,
+    });
   }
 }
 
-/** Returns why {@link refuseJoin} would refuse, or null if it would not. */
+/** Returns why {@link assertNodeCanJoin} would throw, or null if it would not. */
 export function explainJoinRefusal(view: Pick<LabView, 'databases'>): string | null {
-  const database = listFormedDatabases(view).find((one) => findJoinObstacle(one) !== null);
-  return database === undefined ? null : `${database.short} ${findJoinObstacle(database)?.[0]}`;
+  for (const database of listFormedDatabases(view)) {
+    const obstacle = findJoinObstacle(database);
+    if (obstacle === null) continue;
+    const [why] = obstacle;
+    return `${database.short} ${why}`;
+  }
+  return null;
 }
 
 /** Returns why a database cannot accept a new member, and how to repair that. Null if it can. */
 function findJoinObstacle(database: DatabaseView): readonly [why: string, fix: string] | null {
-  const { state, answering, voters, needed } = getTally(database);
+  const { state, answering: workingCount, voters: voterCount, needed: quorumSize } = getTally(database);
   if (state === 'quorum') return null;
   if (state === 'split') return ['is split', 'Repair the cluster first.'];
   if (state === 'unknown') return ['does not respond', 'Start its nodes, or try again in a few seconds.'];
   if (!hasVotes(database)) {
-    // `promotedBy` is the name of the failover manager, if there is one. `backup` is the product's word for a standby.
-    const { missing: primaryRole, backup } = getRolePhrases(database);
-    const { promotedBy } = database;
-    const waitAdvice = `Wait until ${promotedBy} has promoted a ${backup}. Repair it first if it cannot.`;
-    return [`has no ${primaryRole}`, promotedBy === undefined ? `Promote a ${backup} first.` : waitAdvice];
+    const { missing: primaryRole, backup: standbyRole } = getRolePhrases(database);
+    const { promotedBy: failoverManager } = database;
+    const waitAdvice = `Wait until ${failoverManager} has promoted a ${standbyRole}. Repair it first if it cannot.`;
+    return [`has no ${primaryRole}`, failoverManager === undefined ? `Promote a ${standbyRole} first.` : waitAdvice];
   }
   if (state === 'no-leader') return [`has no ${database.traits.words.leader}`, 'Wait until one is elected.'];
   return [
-    `has no quorum: ${answering} of ${voters} voters ${plural(answering, 'works', 'work')}, ${needed} ${plural(needed, 'is', 'are')} needed`,
+    `has no quorum: ${workingCount} of ${voterCount} voters ${plural(workingCount, 'works', 'work')}, ${quorumSize} ${plural(quorumSize, 'is', 'are')} needed`,
     'Start or repair the other members first. If they are gone for good, recover the quorum.',
   ];
 }
@@ -62,20 +67,21 @@ function findJoinObstacle(database: DatabaseView): readonly [why: string, fix: s
  */
 export function explainWhyNodeIsNeeded(view: Pick<LabView, 'databases'>, node: string): string | null {
   for (const database of listFormedDatabases(view)) {
-    if (findReplica(database, node)?.kind === 'none') continue;
-    const { state, members, voting, needed, leader } = getTally(database);
+    const hasNoReplica = findReplica(database, node)?.kind === 'none';
+    if (hasNoReplica) continue;
+    const { state, members, voting: workingVoters, needed: quorumSize, leader } = getTally(database);
     if (state === 'unknown') return `${node} is kept, because it is unknown whether ${database.short} needs it`;
     if (!hasVotes(database) && leader === node)
       return `${node} is kept, because it is ${getRolePhrases(database).theActive} of ${database.short}`;
-    const otherVoters = voting.filter((voter) => voter !== node);
-    if (hasVotes(database) && members.includes(node) && otherVoters.length < needed)
+    const otherVoters = workingVoters.filter((voter) => voter !== node);
+    if (hasVotes(database) && members.includes(node) && otherVoters.length < quorumSize)
       return `${node} is kept, because ${database.short} has no quorum without its vote`;
   }
   return null;
 }
 
 /**
- * The check before an undo makes a new node leave the cluster.
+ * Checks whether a new node may leave the cluster again when its join is undone.
  * @returns why the remaining voters would have no quorum, or null
  */
 export function explainLeaveRefusal({ databases }: Pick<LabView, 'databases'>, node: string): string | null {

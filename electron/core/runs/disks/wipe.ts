@@ -25,18 +25,17 @@ export function buildWipeSteps(
   const { request, recipe } = lab;
   const { databases } = requireView(lab);
   const consent = { force, howToForce: `\`quorate disk ${request.name} ${nodes.join(' ')} --wipe --force\`` };
-  // Throws if there are losses and `force` is not set.
   acceptLosses(
     databases.flatMap((database) => listWipeLosses(database, nodes)),
     consent,
-    null,
+    /* advice */ null,
   );
   const changes = databases.flatMap((database) => nodes.map((node) => ({ does: 'erase', database, node }) as const));
   const buildEraseCommands = (node: string) =>
     disk.parts.flatMap(({ folders, user }) => {
       const asUser = user === null ? [] : ['setpriv', `--reuid=${user}`, `--regid=${user}`, '--init-groups'];
-      // The script empties the folder `$0`, if that folder exists. A running server keeps creating files, so the script
-      // tries three times. After that, it fails only if regular files remain.
+      // The script empties the folder that it gets as `$0`, if that folder exists. A running server keeps creating
+      // files, so the script tries three times. After that, it fails only if regular files remain.
       const script =
         'cd "$0" 2>/dev/null || exit 0; for _ in 1 2 3; do find . -xdev -mindepth 1 -delete && exit; done; ! find . -xdev -type f | grep .';
       return folders.map((folder) => on(node, ...asUser, 'sh', '-c', script, folder));
@@ -67,23 +66,23 @@ export function buildWipeSteps(
  * replicas. Unlike a removal, a wipe performs no switchover, and the cluster continues to count the node as a member.
  */
 export function listWipeLosses(database: DatabaseView, nodes: readonly string[]): readonly DataLoss[] {
-  const { short, withoutQuorum } = database;
-  const { members, voting, leaders, needed } = getQuorum(database);
+  const { short: databaseName, withoutQuorum } = database;
+  const { members, voting: workingVoters, leaders, needed: quorumSize } = getQuorum(database);
   if (!hasVotes(database))
     return leaders
       .filter((node) => nodes.includes(node))
       .map((node) => ({
-        description: `${node} is ${getRolePhrases(database).theActive} of ${short}, so its last writes are on no other node, and the others may copy it when it is empty`,
+        description: `${node} is ${getRolePhrases(database).theActive} of ${databaseName}, so its last writes are on no other node, and the others may copy it when it is empty`,
         advice: `Wipe a ${getRolePhrases(database).backup} instead.`,
       }));
-  const intactVoters = voting.filter((node) => !nodes.includes(node)).length;
-  // `withoutQuorum` is set if clients can write even while this database has no quorum.
+  const intactVoterCount = workingVoters.filter((node) => !nodes.includes(node)).length;
+  // Clients can write even while such a database has no quorum, so it holds none of their writes.
   const onlyCoordinatesFailover = withoutQuorum !== undefined;
   const wipesMember = members.some((node) => nodes.includes(node));
-  if (onlyCoordinatesFailover || intactVoters >= needed || !wipesMember) return [];
+  if (onlyCoordinatesFailover || intactVoterCount >= quorumSize || !wipesMember) return [];
   return [
     {
-      description: `Fewer than a majority of ${short} would keep their copy: ${intactVoters} of ${members.length}`,
+      description: `Fewer than a majority of ${databaseName} would keep their copy: ${intactVoterCount} of ${members.length}`,
       advice: 'Repair or add a member first.',
     },
   ];

@@ -38,47 +38,47 @@ const maxConcurrentNodes = 10;
 
 /**
  * Implements link faults for Docker and Podman. A node with faults has one sidecar container, which applies the faults
- * and records them in its labels. Labels are immutable, so changing the faults replaces the sidecar. A stopped node
- * gets an isolated sidecar, which is never started and only stores the faults.
+ * and records them in its labels. Labels are immutable, so changing the faults replaces the sidecar. For a stopped
+ * node, an *isolated* sidecar stores the faults: it is outside the node's network namespace, and is never started.
  * Every change takes the lab's lock, reads the current faults, plans which sidecars to replace, and replaces them. The
- * caller describes the change as `edit`, a function from the lab's current list of faults to the desired list.
+ * caller describes the change as `edit`, a pure function from the lab's current list of faults to the desired list.
  */
 export class SidecarLinks implements EngineLinks {
   constructor(
     private readonly api: DockerApi,
-    private readonly kind: 'docker' | 'podman',
-    private readonly traits: () => EngineTraits,
+    private readonly engineKind: 'docker' | 'podman',
+    private readonly getTraits: () => EngineTraits,
   ) {}
 
   readonly change: EngineLinks['change'] = async (lab, edit, options) => {
-    // `edit([])` is what the edit makes of a lab without faults, i.e. the faults that it adds. If it adds none and the
-    // lab has none, skip the lock, since most labs never have a fault.
-    if (edit([]).length === 0 && !(await listSidecars(this.api, lab)).some(isLinkSidecar)) return [];
-    // Get the image before taking the lock, since a build can take minutes.
-    const image = edit([]).length === 0 ? undefined : await options.image?.();
+    // Most labs never have a fault. If this one has none and gets none, skip the lock.
+    if (!addsFaults(edit) && !(await listSidecars(this.api, lab)).some(isLinkSidecar)) return [];
+    // Get the sidecar's image before taking the lock, since a build can take minutes.
+    const image = addsFaults(edit) ? await options.image?.() : undefined;
     return withLinksLock(lab, options.signal, async () => {
       const faultsBefore = await this.#readLabFaults(lab);
-      const desiredLinks = normaliseLinks(edit(listLabFaults(faultsBefore)));
+      const desiredFaults = normaliseLinks(edit(listLabFaults(faultsBefore)));
       try {
-        await this.#replaceAll(planSidecarReplacements(faultsBefore, desiredLinks, image), options.onCommand);
+        await this.#replaceAll(planSidecarReplacements(faultsBefore, desiredFaults, image), options.onCommand);
       } catch (error) {
-        // Roll back, because a half-applied partition is a different fault from the requested one. A change that heals
-        // everything is not rolled back. If the rollback fails too, the listing shows what is in effect.
+        // Roll back, because a half-applied partition is a different fault from the requested one. If the rollback
+        // fails too, the labels still tell which faults are in effect.
         const rollBack = async () =>
           this.#replaceAll(
             planSidecarReplacements(await this.#readLabFaults(lab), listLabFaults(faultsBefore), image),
             options.onCommand,
           );
-        if (desiredLinks.length > 0) await rollBack().catch(() => undefined);
+        const healsEverything = desiredFaults.length === 0;
+        if (!healsEverything) await rollBack().catch(() => undefined);
         throw error;
       }
-      return desiredLinks;
+      return desiredFaults;
     });
   };
 
   readonly previewCommands: EngineLinks['previewCommands'] = async (lab, edit, image) => {
     const faultsBefore = await this.#readLabFaults(lab);
-    const { cli } = this.traits();
+    const { cli } = this.getTraits();
     return planSidecarReplacements(faultsBefore, normaliseLinks(edit(listLabFaults(faultsBefore))), image).flatMap(
       ({ newSidecar, obsoleteSidecars }) => [
         ...(newSidecar === null ? [] : [formatSidecarCommand(cli, newSidecar)]),
@@ -87,7 +87,7 @@ export class SidecarLinks implements EngineLinks {
     );
   };
 
-  readonly check: NonNullable<EngineLinks['check']> = (image) => checkKernel(this.api, this.kind, image);
+  readonly check: NonNullable<EngineLinks['check']> = (image) => checkKernel(this.api, this.engineKind, image);
 
   /** Starts a node, and reapplies its link faults in its new network namespace. */
   async startNode(id: string, start: () => Promise<void>, onCommand?: LinkChangeOptions['onCommand']): Promise<void> {
@@ -109,8 +109,8 @@ export class SidecarLinks implements EngineLinks {
   }
 
   /**
-   * Removes a node's sidecars, which must happen before the node is removed: Podman would refuse to remove the node,
-   * and Docker would leave the sidecars running.
+   * Removes a node's sidecars, and kills the node first if it has any. This must happen before the node is removed:
+   * Podman would refuse to remove the node, and Docker would leave the sidecars running.
    * @param keepsFaults whether to store the faults in an isolated sidecar, for the node's next container
    */
   async releaseNode(id: string, keepsFaults: boolean): Promise<void> {
@@ -122,7 +122,7 @@ export class SidecarLinks implements EngineLinks {
       const nodeFaults = labFaults === null ? undefined : findNodeFaults(labFaults, node.node);
       const links = filterUnexpiredLinks(nodeFaults?.links ?? []);
       if (labFaults !== null && nodeFaults !== undefined && links.length > 0)
-        await createSidecar(this.api, this.kind, {
+        await createSidecar(this.api, this.engineKind, {
           ...buildLinkSidecar(labFaults, node, links, nodeFaults.image),
           isIsolated: true,
         });
@@ -152,7 +152,7 @@ export class SidecarLinks implements EngineLinks {
       listSidecars(api, lab),
     ]);
     return {
-      kind: this.kind,
+      kind: this.engineKind,
       nodes,
       networks,
       sidecars: allSidecars.filter(isLinkSidecar),
@@ -167,7 +167,7 @@ export class SidecarLinks implements EngineLinks {
     replacements: readonly SidecarReplacement[],
     onCommand?: LinkChangeOptions['onCommand'],
   ): Promise<void> {
-    const traits = this.traits();
+    const traits = this.getTraits();
     assertEngineSupports(
       { traits },
       replacements.flatMap(({ newSidecar }) => newSidecar?.needs ?? []),
@@ -193,10 +193,10 @@ export class SidecarLinks implements EngineLinks {
   /** Starts a sidecar and waits until it has applied its faults. An isolated sidecar is only created. */
   async #launchSidecar(spec: NamedSidecar, links: readonly LabLink[]): Promise<void> {
     if (spec.isIsolated === true) {
-      await createSidecar(this.api, this.kind, spec);
+      await createSidecar(this.api, this.engineKind, spec);
       return;
     }
-    const sidecar = await startSidecar(this.api, this.kind, spec);
+    const sidecar = await startSidecar(this.api, this.engineKind, spec);
     try {
       await waitForLinkProgram(sidecar.attached, spec.node.node, links);
     } catch (error) {
@@ -207,5 +207,8 @@ export class SidecarLinks implements EngineLinks {
     }
   }
 }
+
+/** Whether an edit adds faults, i.e. whether a lab without faults would have some afterwards. */
+const addsFaults = (edit: Parameters<EngineLinks['change']>[1]): boolean => edit([]).length > 0;
 
 const formatStopCommand = (cli: string, name: string) => `${cli} stop -t ${sidecarGraceSeconds} ${name}`;

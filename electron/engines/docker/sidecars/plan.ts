@@ -15,9 +15,9 @@ export interface LabFaults extends Omit<FoundResources, 'missing'> {
   readonly faultsByNode: readonly SidecarFaults[];
 }
 
-/** The change for one node: start `newSidecar` with the faults `links`, then remove `obsoleteSidecars`. */
+/** The change for one node: start `newSidecar` with these faults, then remove `obsoleteSidecars`. */
 export interface SidecarReplacement {
-  /** The new sidecar, or null if the node needs none. */
+  /** Null if the node needs no sidecar, or keeps its current one. */
   readonly newSidecar: NamedSidecar | null;
   readonly links: readonly LabLink[];
   readonly obsoleteSidecars: readonly ListedSidecar[];
@@ -38,31 +38,31 @@ export const listLabFaults = ({ faultsByNode }: LabFaults) =>
  * - It needs no sidecar: all its sidecars are removed.
  * - Its faults are unchanged: the current sidecar stays, and stale ones are removed.
  * - Its faults have changed: a new sidecar replaces all existing ones.
- * @param image the sidecar image. If undefined, no new faults are being added, and the image of an existing sidecar is
- *   used
+ * @param image the sidecar image. The caller omits it if it adds no faults, and the image of an existing sidecar is
+ *   then used
  * @param onlyNode restricts the plan to this node
  */
 export function planSidecarReplacements(
-  lab: LabFaults,
-  desired: readonly LabLink[],
+  labFaults: LabFaults,
+  desiredFaults: readonly LabLink[],
   image: string | undefined,
   onlyNode?: string,
 ): SidecarReplacement[] {
-  const hasContainer = (name: string) => lab.nodes.some(({ node }) => node === name);
+  const hasContainer = (name: string) => labFaults.nodes.some(({ node }) => node === name);
   const nodeNames =
     onlyNode === undefined
-      ? new Set([...desired.map(getFaultHolder), ...lab.sidecars.map(({ node }) => node)])
+      ? new Set([...desiredFaults.map(getFaultHolder), ...labFaults.sidecars.map(({ node }) => node)])
       : [onlyNode];
   return [...nodeNames].flatMap((name): SidecarReplacement[] => {
-    const links = desired.filter(
+    const links = desiredFaults.filter(
       (link) => getFaultHolder(link) === name && hasContainer(link.from) && hasContainer(link.to),
     );
-    const currentFaults = findNodeFaults(lab, name);
-    const existingSidecars = lab.sidecars.filter(({ node }) => node === name);
-    const node = lab.nodes.find((candidate) => candidate.node === name);
-    const imageTag = image ?? currentFaults?.image ?? lab.faultsByNode[0]?.image;
-    if (node === undefined || links.length === 0 || imageTag === undefined)
-      return [{ newSidecar: null, links, obsoleteSidecars: existingSidecars }];
+    const currentFaults = findNodeFaults(labFaults, name);
+    const existingSidecars = labFaults.sidecars.filter(({ node }) => node === name);
+    const node = labFaults.nodes.find((candidate) => candidate.node === name);
+    const imageTag = image ?? currentFaults?.image ?? labFaults.faultsByNode[0]?.image;
+    const needsNoSidecar = node === undefined || links.length === 0 || imageTag === undefined;
+    if (needsNoSidecar) return [{ newSidecar: null, links, obsoleteSidecars: existingSidecars }];
     const isUnchanged =
       JSON.stringify(normaliseLinks(links)) ===
       JSON.stringify(normaliseLinks(filterUnexpiredLinks(currentFaults?.links ?? [])));
@@ -74,7 +74,9 @@ export function planSidecarReplacements(
           obsoleteSidecars: existingSidecars.filter(({ id }) => id !== currentFaults?.sidecar.id),
         },
       ];
-    return [{ newSidecar: buildLinkSidecar(lab, node, links, imageTag), links, obsoleteSidecars: existingSidecars }];
+    return [
+      { newSidecar: buildLinkSidecar(labFaults, node, links, imageTag), links, obsoleteSidecars: existingSidecars },
+    ];
   });
 }
 
@@ -83,13 +85,13 @@ export function planSidecarReplacements(
  * @throws LabError 'input/invalid' if a peer has no address
  */
 export function buildLinkSidecar(
-  lab: LabFaults,
+  labFaults: LabFaults,
   node: FoundNode,
   links: readonly LabLink[],
   image: string,
 ): NamedSidecar {
   // The names end in a number, e.g. `a-node-1-links-2`.
-  const sidecarNumbers = lab.sidecars
+  const sidecarNumbers = labFaults.sidecars
     .filter((candidate) => candidate.node === node.node)
     .map(({ name }) => Number(/\d+$/.exec(name) ?? 0));
   return {
@@ -97,10 +99,10 @@ export function buildLinkSidecar(
     node,
     purpose: linksPurpose,
     image,
-    ...buildLinkProgram(links, lab),
+    ...buildLinkProgram(links, labFaults),
     labels: { [labelKeys.links]: JSON.stringify(links) },
     // A stopped node has no network namespace to join, so its sidecar only stores the faults.
     isIsolated: node.state !== 'running' && node.state !== 'paused',
-    joinsByPath: lab.kind === 'podman' && node.state === 'paused',
+    joinsByPath: labFaults.kind === 'podman' && node.state === 'paused',
   };
 }

@@ -23,9 +23,9 @@ const recoveryTimeoutMs = 60_000;
  * failover.
  */
 export interface ManualPromotion {
+  /** The node to promote, or null if there is none. */
   readonly candidate: string | null;
   readonly commands: readonly NodeCommand[];
-  /** The commands that have run so far. */
   readonly executed: NodeCommand[];
   /**
    * Returns the commands that make the returning node a follower in the databases promoted so far. In the other
@@ -45,10 +45,10 @@ export interface DrillRunDependencies {
 
 /**
  * Runs the steps of a drill, a trial with a single fault: start writing, inject the fault, promote a server if needed,
- * measure the downtime, and check for lost writes. The node stays broken unless the user has asked for a repair
- * (`parameters.restore`), or the drill fails or is cancelled. A repair ends the fault. After a manual promotion, it
- * also has the guard compare the replicas, and then makes the old primary follow. A fault whose `remedy` is null needs
- * no repair, because a supervisor restarts the server.
+ * measure the downtime, and check for lost writes. At the end, the canary's rows are removed from the database.
+ * The node stays broken unless the user has asked for a repair (`parameters.restore`), or the drill fails or is
+ * cancelled. A repair ends the fault. After a manual promotion, it also has the guard compare the replicas, and then
+ * makes the old primary follow.
  */
 export class DrillRun implements TrialConductor {
   /**
@@ -59,7 +59,7 @@ export class DrillRun implements TrialConductor {
 
   constructor(
     private trial: Trial,
-    private readonly parts: DrillRunDependencies,
+    private readonly dependencies: DrillRunDependencies,
   ) {}
 
   isRolledBack(): boolean {
@@ -68,19 +68,21 @@ export class DrillRun implements TrialConductor {
 
   /** Whether {@link repair} has anything to do. */
   get isBroken(): boolean {
-    const { measurement, fault } = this.parts;
-    return measurement.hasInjectedFault && measurement.repairedAt === null && fault.remedy !== null;
+    const { measurement, fault } = this.dependencies;
+    const isRestartedBySupervisor = fault.remedy === null;
+    return measurement.hasInjectedFault && measurement.repairedAt === null && !isRestartedBySupervisor;
   }
 
   /** Runs the drill. After a failure or a cancellation, it brings the node back. @throws LabError */
   async conduct(stage: TrialStage): Promise<void> {
     const { trial } = this;
-    const { measurement } = this.parts;
+    const { measurement } = this.dependencies;
     try {
       await runTrial(stage, trial, {
         schedule: () => this.#schedule(stage).finally(() => measurement.stopClock()),
-        undo: (attempt, isComplete) => this.#undo(stage, attempt, isComplete),
-        // Rows of the canary that cannot be removed need no `quorate finish`, because the next trial removes them.
+        undo: (attemptRollback, isComplete) => this.#undo(stage, attemptRollback, isComplete),
+        // If the canary's rows cannot be removed, the user need not run `quorate finish`, because the next trial
+        // removes them.
         mayLeaveRows: () => true,
       });
     } catch (error) {
@@ -98,7 +100,8 @@ export class DrillRun implements TrialConductor {
   }
 
   /**
-   * Brings the node back after the drill has ended. The writes are not checked again, since the rows are gone.
+   * Brings the node back after the drill has ended. The writes are not checked again, since the canary's rows have been
+   * removed.
    * @throws LabError
    */
   async repair(stage: TrialStage): Promise<void> {
@@ -106,23 +109,22 @@ export class DrillRun implements TrialConductor {
     this.trial = new Trial(deps, lab, { ...record, process: thisProcess() }, open);
     await runTrial(stage, this.trial, {
       schedule: () => this.#bringBackAndWait(stage),
-      // There is nothing to undo. Resolving to false reports that a failed repair has left the fault for
-      // `quorate finish` to end.
+      // There is nothing to undo. This only reports whether the fault is gone; if not, `quorate finish` has to end it.
       undo: () => Promise.resolve(this.#repairState !== 'failed'),
       shouldRemoveRows: () => false,
     });
   }
 
   async #schedule(stage: TrialStage): Promise<void> {
-    const { subject, measurement, guard, promotion } = this.parts;
-    const { database, from, parameters } = subject;
-    const title = `Write to ${database.title} every ${measurement.view().canary.every} ms from ${from}`;
-    const check = (operator: Operator) => guard.beforeFault(operator);
+    const { subject, measurement, guard, promotion } = this.dependencies;
+    const { database, from: clientNode, parameters } = subject;
+    const title = `Write to ${database.title} every ${measurement.view().canary.every} ms from ${clientNode}`;
+    const checkDataSurvives = (operator: Operator) => guard.beforeFault(operator);
     // Add all steps at once, so that nothing comes between the fault and the promotion.
     await stage.run([
       workStep('baseline', title, (task) => measurement.establishBaseline(task)),
       // The clients write during this check, so a follower that only seems to be connected falls behind and is noticed.
-      ...(guard.isNeeded ? [procedureStep('guard', 'Check that your data survives the fault', check)] : []),
+      ...(guard.isNeeded ? [procedureStep('guard', 'Check that your data survives the fault', checkDataSurvives)] : []),
       this.#buildFaultStep(),
       ...(promotion.commands.length === 0 ? [] : [this.#buildPromoteStep()]),
       workStep('measure', 'Wait until writes work and the cluster is stable', (task) => measurement.measure(task)),
@@ -137,7 +139,7 @@ export class DrillRun implements TrialConductor {
   /** Builds the step that injects the fault, after recording what `quorate finish` would need to roll it back. */
   #buildFaultStep(): Step {
     const { trial } = this;
-    const { subject, measurement, fault, guard, promotion } = this.parts;
+    const { subject, measurement, fault, guard, promotion } = this.dependencies;
     // An engine action such as `kill`, or a command to run in the node.
     const injection = fault.injection;
     const isEngineAction = typeof injection === 'string';
@@ -145,11 +147,14 @@ export class DrillRun implements TrialConductor {
       'strike',
       fault.title,
       async (task, onCommand) => {
-        const leaders = [...trial.record.leaders, ...(promotion.candidate === null ? [] : [promotion.candidate])];
-        await trial.updateRecord({ hasBegun: true, leaders, digest: guard.digest });
-        const node = await trial.faults.prepareNodeFault(subject.target);
+        const possibleLeaders = [
+          ...trial.record.leaders,
+          ...(promotion.candidate === null ? [] : [promotion.candidate]),
+        ];
+        await trial.updateRecord({ hasBegun: true, leaders: possibleLeaders, digest: guard.digest });
+        const nodeFault = await trial.faults.prepareNodeFault(subject.target);
         await measurement.injectFault(task, () =>
-          isEngineAction ? node.act(injection, onCommand) : this.#runCommand(injection),
+          isEngineAction ? nodeFault.act(injection, onCommand) : this.#runCommand(injection),
         );
       },
       isEngineAction ? [] : formatNodeCommands([injection]),
@@ -157,7 +162,7 @@ export class DrillRun implements TrialConductor {
   }
 
   #buildPromoteStep(): Step {
-    const { measurement, promotion } = this.parts;
+    const { measurement, promotion } = this.dependencies;
     const promote = async () => {
       measurement.promotionStarted();
       for (const command of promotion.commands) {
@@ -186,7 +191,7 @@ export class DrillRun implements TrialConductor {
    * later check replaces the result.
    */
   async #readBack(task: StepTaskContext): Promise<void> {
-    const { measurement, results } = this.parts;
+    const { measurement, results } = this.dependencies;
     await measurement.readBack(task);
     await results.storeDrill(measurement.view()).catch((error: unknown) => {
       task.note(`The result was not stored: ${toWireError(error).message}`);
@@ -196,18 +201,19 @@ export class DrillRun implements TrialConductor {
   /**
    * Brings the node back if the drill did not complete. Returns false if a failed repair has left the fault in place.
    */
-  async #undo(stage: TrialStage, attempt: RollbackAttempt, isComplete: boolean): Promise<boolean> {
+  async #undo(stage: TrialStage, attemptRollback: RollbackAttempt, isComplete: boolean): Promise<boolean> {
     if (!isComplete && this.isBroken && this.#repairState === 'untried')
-      await attempt('The node was not brought back', () => this.#bringBackAndWait(stage));
+      await attemptRollback('The node was not brought back', () => this.#bringBackAndWait(stage));
     return this.#repairState !== 'failed';
   }
 
   async #bringBackAndWait(stage: TrialStage): Promise<void> {
-    const { database, target } = this.parts.subject;
+    const { database, target } = this.dependencies.subject;
     await this.#bringBack(stage);
     await stage.runStep('restore', 'Wait until the cluster is stable', async (task) => {
       const unmet = (view: LabView) =>
-        describeInstability(view, database.id, null) ?? describePendingRepair(view, database.id, target);
+        describeInstability(view, database.id, /* ignoredNode */ null) ??
+        describePendingRepair(view, database.id, target);
       await stage.inspectLab();
       const unmetReason = await stage.waitFor(task, recoveryTimeoutMs, unmet);
       if (unmetReason !== null)
@@ -220,7 +226,7 @@ export class DrillRun implements TrialConductor {
    * @throws LabError; 'input/invalid' if that would erase data of the user
    */
   async #bringBack(stage: TrialStage): Promise<void> {
-    const { subject, measurement, fault, guard, promotion } = this.parts;
+    const { subject, measurement, fault, guard, promotion } = this.dependencies;
     const { target, database, parameters } = subject;
     const rejoinCommands = promotion.rejoin();
     const buildCommandsStep = (id: string, title: string, stepCommands: readonly NodeCommand[]) =>
@@ -229,11 +235,12 @@ export class DrillRun implements TrialConductor {
         return '';
       });
     const title = `Bring ${target} back`;
-    // `fault.start` restarts a killed server process. Any other fault is ended through the engine.
+    // A killed server process is restarted with a command. Any other fault is ended through the engine.
     const endFaultStep =
       fault.start === undefined
         ? workStep('wake', title, async (_task, onCommand) => {
-            // After a cancellation, the failover that the guard relied on may not have happened yet.
+            // The guard allowed the fault because a failover would follow. After a cancellation, that may not have
+            // happened yet.
             if (parameters.force !== true) await waitUntilSafeToEndFaults(this.trial);
             await this.trial.faults.end(onCommand);
           })

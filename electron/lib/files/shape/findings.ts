@@ -7,9 +7,9 @@ import { findNearestBranch, type YamlLeaf, type YamlPath, type YamlTree } from '
 export type FindingText = readonly [message: string, fix?: string | undefined];
 
 /**
- * Collects the validation errors (`errors`) and warnings of one YAML file, and finds the position for each from the
- * path of its value. A value that cannot be read is replaced by a placeholder, so that the rest can still be checked.
- * Later findings about a placeholder are suppressed.
+ * Collects the validation errors and warnings of one YAML file, and finds the position for each from the path of its
+ * value. A value that cannot be read is replaced by a placeholder, so that the rest can still be checked. Later
+ * findings about a placeholder are suppressed.
  */
 export class ValidationFindings {
   readonly #errors = new Map<string, ValidationError>();
@@ -17,7 +17,7 @@ export class ValidationFindings {
   /** The paths whose values could not be read. */
   readonly #unreadablePaths = new Set<string>();
   /** The unreadable paths, and all paths above them. */
-  readonly #pathsWithUnreadable = new Set<string>();
+  readonly #pathsContainingUnreadable = new Set<string>();
   readonly #yaml: YamlText;
   readonly #tree: YamlTree;
 
@@ -40,7 +40,7 @@ export class ValidationFindings {
    */
   reportUnreadable(path: YamlPath, at: TextPosition, finding: FindingText): void {
     this.#unreadablePaths.add(path.join('\n'));
-    for (const index of path.keys()) this.#pathsWithUnreadable.add(path.slice(0, index + 1).join('\n'));
+    for (const index of path.keys()) this.#pathsContainingUnreadable.add(path.slice(0, index + 1).join('\n'));
     addOnce(this.#errors, path, at, finding);
   }
 
@@ -51,7 +51,7 @@ export class ValidationFindings {
 
   /** Whether a value and all values nested in it were read. */
   wasFullyRead(path: YamlPath): boolean {
-    return this.wasRead(path) && !this.#pathsWithUnreadable.has(path.join('\n'));
+    return this.wasRead(path) && !this.#pathsContainingUnreadable.has(path.join('\n'));
   }
 
   /**
@@ -78,13 +78,13 @@ export class ValidationFindings {
   }
 
   /**
-   * Returns where the value at a path begins, or the nearest existing one above it.
-   * @param within a position in a multi-line value
+   * Returns where the value at a path begins. If it is missing, returns where its nearest existing ancestor begins.
+   * @param positionInValue a position in a multi-line value, which is then converted to a position in the file
    */
-  getValuePosition(path: YamlPath, within?: TextPosition): TextPosition {
+  getValuePosition(path: YamlPath, positionInValue?: TextPosition): TextPosition {
     const scalar = this.findLeaf(path)?.scalar;
-    if (within === undefined || scalar == null) return findNearestBranch(this.#tree, path).value.at;
-    return this.#yaml.getPositionInBlock(scalar, within);
+    if (positionInValue === undefined || scalar == null) return findNearestBranch(this.#tree, path).value.at;
+    return this.#yaml.getPositionInBlock(scalar, positionInValue);
   }
 
   /** Returns the scalar at a path. Null if it is missing, a list or a map. */
@@ -103,8 +103,8 @@ export class ValidationFindings {
     if (offset === undefined || leaf?.scalar == null) return findNearestBranch(this.#tree, path).at;
     const lines = leaf.text.slice(0, Math.min(offset, leaf.text.trimEnd().length)).split('\n');
     const positionInValue = { line: lines.length, column: (lines.at(-1)?.length ?? 0) + 1 };
-    const isAsWritten = this.#yaml.getSource(leaf.scalar) === leaf.text;
-    if (isAsWritten) return { line: leaf.at.line, column: leaf.at.column + positionInValue.column - 1 };
+    const isUnquotedSingleLine = this.#yaml.getSource(leaf.scalar) === leaf.text;
+    if (isUnquotedSingleLine) return { line: leaf.at.line, column: leaf.at.column + positionInValue.column - 1 };
     return this.#yaml.getPositionInBlock(leaf.scalar, positionInValue);
   }
 
@@ -115,8 +115,8 @@ export class ValidationFindings {
 }
 
 /**
- * Adds a finding unless it is a duplicate. A value that aliases repeat is checked at each use, but has only one
- * position.
+ * Adds a finding unless it is a duplicate. Duplicates come from YAML aliases: the value is checked at each use, but has
+ * only one position.
  */
 function addOnce(
   findings: Map<string, ValidationError>,

@@ -9,13 +9,10 @@ import {
   type ClusterEvidence,
 } from './evidence.ts';
 
-/**
- * What is needed to find the cause of an LXD error and to advise on it. `evidence` has the members' certificates and
- * logs.
- */
+/** What is needed to find the cause of an LXD error and to advise on it. */
 export interface LxdCauseFacts {
-  /** Name of the lab. */
   readonly lab: string;
+  /** The members' certificates and logs. */
   readonly evidence: ClusterEvidence;
   readonly leader: string | null;
 }
@@ -37,11 +34,11 @@ export const renewalAdvice = (lab: string, node: string): Advice =>
   advise(lab, `If the clock is right, give ${node} a new one`, actionRemedy('renew-certificate', node));
 
 /**
- * Returns the advice for a node that lacks an address. A restart only helps if the node was created with that address
- * (`isOwnAddress`), because each start assigns those addresses again.
+ * Returns the advice for a node that lacks an address. A restart only helps if the node was created with that address,
+ * because each start assigns those addresses again.
  */
-export const addressAdvice = (lab: string, node: string, isOwnAddress: boolean): Advice =>
-  isOwnAddress
+export const addressAdvice = (lab: string, node: string, wasCreatedWithAddress: boolean): Advice =>
+  wasCreatedWithAddress
     ? advise(lab, `Add the address again, or let ${node} start with it`, { do: 'restart', nodes: [node] })
     : { fix: `Add the address to ${node}, or correct the setting that names it.` };
 
@@ -51,28 +48,33 @@ export const networkAdvice = (node: string): Advice => ({
 });
 
 /**
- * Returns the errors of LXD 5.0 and Incus 6.0 that have one known cause, each with the advice for a problem on `node`.
- * An error only leads to a repair action if the other evidence confirms the cause.
+ * Lists the errors of LXD 5.0 and Incus 6.0 that have one known cause, each with the advice for a problem on `node`. An
+ * error is recognised by its text (`pattern`), or by the `reason` that the observer gave it. It only leads to a repair
+ * action if the other evidence confirms the cause.
  */
 export function listLxdKnownCauses({ lab, evidence, leader }: LxdCauseFacts, node: string): readonly KnownCause[] {
-  const refusedPattern = /403 Forbidden|Invalid client certificate|not authorized/;
+  const unauthorisedPattern = /403 Forbidden|Invalid client certificate|not authorized/;
   const [expiredNode] = listNodesWithInvalidCertificate(evidence);
   const [mismatchedNode] = listNodesWithOtherCertificate(evidence, leader);
   /** Returns a list with one cause if the evidence supports it, and otherwise an empty list. */
   const causeIf = (applies: boolean, pattern: RegExp, advice: () => Advice) => (applies ? [{ pattern, advice }] : []);
-  const copyCertificate = () => clusterCertificateAdvice(lab, mismatchedNode ?? node);
+  const adviseCopyingCertificate = () => clusterCertificateAdvice(lab, mismatchedNode ?? node);
   return [
-    ...causeIf(expiredNode !== undefined, refusedPattern, () => renewalAdvice(lab, expiredNode ?? node)),
-    ...causeIf(listUntrustedNodes(evidence).length > 0 || hasFallenBack(evidence), refusedPattern, () =>
-      trustAdvice(lab),
+    ...causeIf(expiredNode !== undefined, unauthorisedPattern, () => renewalAdvice(lab, expiredNode ?? node)),
+    ...causeIf(
+      listUntrustedNodes(evidence).length > 0 || hasDaemonUsingClusterCertificate(evidence),
+      unauthorisedPattern,
+      () => trustAdvice(lab),
     ),
     {
       pattern: /certificate has expired or is not yet valid/,
       advice: () => ({ fix: 'Compare the clocks of the members with the dates in `cluster.crt`.' }),
     },
-    ...causeIf(mismatchedNode !== undefined, /x509: /, copyCertificate),
-    ...(mismatchedNode === undefined ? [] : [{ reason: 'other-certificate' as const, advice: copyCertificate }]),
-    { pattern: /version is behind/, advice: () => advise(lab, '', actionRemedy('upgrade', node)) },
+    ...causeIf(mismatchedNode !== undefined, /x509: /, adviseCopyingCertificate),
+    ...(mismatchedNode === undefined
+      ? []
+      : [{ reason: 'other-certificate' as const, advice: adviseCopyingCertificate }]),
+    { pattern: /version is behind/, advice: () => advise(lab, /* introduction */ '', actionRemedy('upgrade', node)) },
     { pattern: /no space left on device|disk is full/i, advice: () => ({ fix: `Free space on the disk of ${node}.` }) },
     // Only advise replacing the node if another member leads; otherwise its replica may be the last one.
     ...causeIf(leader !== null && leader !== node, /raft_start\(\): .*(?:load|corrupt)/, () =>
@@ -96,9 +98,9 @@ export function listLxdKnownCauses({ lab, evidence, leader }: LxdCauseFacts, nod
 
 /**
  * Whether a log shows a daemon that authenticates with the cluster certificate, which the others refuse. A daemon falls
- * back to that certificate if it starts without any trusted member.
+ * back to that certificate if it starts while its trust store lists no member.
  */
-const hasFallenBack = (evidence: ClusterEvidence): boolean =>
+const hasDaemonUsingClusterCertificate = (evidence: ClusterEvidence): boolean =>
   evidence.members.some(({ node, address, clusterCertificate }) => {
     // A log line about a connection that presents this member's cluster certificate, but comes from another host.
     const isFallbackFromOtherHost = (text: string) =>

@@ -1,5 +1,6 @@
 import * as v from 'valibot';
 
+// A type is either just the name of an atomic type, such as `integer`, or an object with further constraints.
 const baseType = v.union([
   v.string(),
   v.looseObject({
@@ -12,6 +13,7 @@ const baseType = v.union([
 const columnType = v.union([
   v.string(),
   v.looseObject({
+    // The type of a set's elements, or of a map's keys. Only a map has `value`.
     key: baseType,
     value: v.optional(baseType),
     max: v.optional(v.union([v.number(), v.literal('unlimited')])),
@@ -35,7 +37,10 @@ export type ColumnType = v.InferOutput<typeof columnType>;
 export type BaseType = v.InferOutput<typeof baseType>;
 type TableSchema = OvsdbSchema['tables'][string];
 
-/** Lists the columns of a table that can have several elements. */
+/**
+ * Lists the columns of a table that can have several elements. A column's `max` is its maximum number of elements, and
+ * 1 by default.
+ */
 export const listSetColumns = ({ columns }: TableSchema): readonly string[] =>
   Object.entries(columns).flatMap(([name, { type }]) =>
     typeof type !== 'string' && (type.max ?? 1) !== 1 ? [name] : [],
@@ -47,6 +52,6 @@ export const listSetColumns = ({ columns }: TableSchema): readonly string[] =>
  */
 export const listReferenceColumns = ({ columns }: TableSchema): readonly (readonly [column: string, table: string])[] =>
   Object.entries(columns).flatMap(([name, { type }]) => {
-    const target = typeof type === 'string' || typeof type.key === 'string' ? undefined : type.key.refTable;
-    return target === undefined ? [] : [[name, target] as const];
+    const referencedTable = typeof type === 'string' || typeof type.key === 'string' ? undefined : type.key.refTable;
+    return referencedTable === undefined ? [] : [[name, referencedTable] as const];
   });

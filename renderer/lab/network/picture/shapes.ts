@@ -20,11 +20,11 @@ export interface SvgShape {
   readonly tag: 'rect' | 'circle' | 'path' | 'text';
   readonly attributes: Readonly<Record<string, string | number>>;
   readonly text?: string;
-  /** The number of the trace hop that the shape belongs to. The hops' shapes appear in that order. */
+  /** The hop of a packet trace that the shape belongs to. An animation reveals the shapes hop by hop. */
   readonly hop?: number;
 }
 
-/** A part of a figure (the drawing of a switch, a router or a connection) that can be selected and focused. */
+/** A part of a {@link DiagramFigure} that can be selected and focused. */
 export interface FigureTarget {
   /** A key that is unique in the diagram. */
   readonly key: string;
@@ -36,9 +36,9 @@ export interface FigureTarget {
   readonly shapes: readonly SvgShape[];
 }
 
-/** The drawing of a box or a line. */
+/** The drawing of a box (a switch or a router) or of a line between boxes. */
 export interface DiagramFigure {
-  /** The background shapes, drawn first. A click on them counts as a click on the first target. */
+  /** Drawn first. A click on them counts as a click on the first target. */
   readonly shapes: readonly SvgShape[];
   readonly targets: readonly [FigureTarget, ...FigureTarget[]];
   /** The SVG path that is highlighted while the first target is selected. */
@@ -75,9 +75,9 @@ export const getRectCentre = ({ x, y, width, height }: DiagramRect): DiagramPoin
   y: y + height / 2,
 });
 
-/** Builds the shape of an icon. @param at its centre */
-export function iconShape(name: NetworkIconName, at: DiagramPoint, size: number, colour: ColourToken): SvgShape {
-  const transform = `translate(${at.x - size / 2} ${at.y - size / 2}) scale(${size / 16})`;
+/** Builds the shape of an icon. */
+export function iconShape(name: NetworkIconName, centre: DiagramPoint, size: number, colour: ColourToken): SvgShape {
+  const transform = `translate(${centre.x - size / 2} ${centre.y - size / 2}) scale(${size / 16})`;
   const roundedStroke = { 'stroke-linecap': 'round', 'stroke-linejoin': 'round', 'stroke-width': 1.5 };
   return {
     tag: 'path',
@@ -85,18 +85,18 @@ export function iconShape(name: NetworkIconName, at: DiagramPoint, size: number,
   };
 }
 
-/** Builds the shape of one line of text. @param at the anchor, whose `y` is the vertical centre of the line */
+/** Builds the shape of one line of text. The `y` of its position is the vertical centre of the line. */
 export function textShape(
   text: string,
-  at: DiagramPoint,
+  position: DiagramPoint,
   font: DiagramFont,
   colour: ColourToken,
   anchor = 'start',
 ): SvgShape {
   const attributes = {
-    x: at.x,
+    x: position.x,
     // SVG places a text by its baseline, which lies this far below the centre.
-    y: Math.round(at.y + font.size * 0.35),
+    y: Math.round(position.y + font.size * 0.35),
     fill: toPaint(colour),
     'font-family': font.isMono === true ? 'var(--mono)' : 'var(--sans)',
     'font-size': font.size,
@@ -114,7 +114,7 @@ export function rectShape({ x, y, width, height }: DiagramRect, radius: number, 
 /** Builds the SVG path of a rectangle with corners of radius `r`. */
 export function buildRoundedRectPath({ x, y, width, height }: DiagramRect, r: number): string {
   const corner = (dx: number, dy: number) => `a${r} ${r} 0 0 1 ${dx * r} ${dy * r}`;
-  // The lengths of the straight edges. The path runs clockwise from the left end of the top edge.
-  const [across, down] = [width - 2 * r, height - 2 * r];
-  return `M${x + r} ${y}h${across}${corner(1, 1)}v${down}${corner(-1, 1)}h${-across}${corner(-1, -1)}v${-down}${corner(1, -1)}z`;
+  // The path runs clockwise from the left end of the top edge.
+  const [straightWidth, straightHeight] = [width - 2 * r, height - 2 * r];
+  return `M${x + r} ${y}h${straightWidth}${corner(1, 1)}v${straightHeight}${corner(-1, 1)}h${-straightWidth}${corner(-1, -1)}v${-straightHeight}${corner(1, -1)}z`;
 }

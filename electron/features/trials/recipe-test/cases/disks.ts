@@ -16,20 +16,22 @@ const persistentFaults: Readonly<Record<string, DiskFault>> = {
 
 /**
  * Returns a recipe-test case for each disk fault that the recipe supports. Each injects the fault on a follower,
- * follows the suggested repair, and checks that no write is lost.
+ * applies the suggested repair, and checks that no write is lost.
  */
 export function diskCases({ disk, canResize }: RecipeInfo): readonly RecipeTestCase[] {
   const buildCase = (name: string, fault: DiskFault): RecipeTestCase => ({
     id: `operations/disk-${name}`,
     title: formatDiskFaultTitle(fault, 'one node'),
-    run: (context) => tryFault(context, fault),
+    run: (context) => testDiskFault(context, fault),
   });
-  const power = { id: 'operations/power', title: 'Cut the power of a node, and start it', run: tryPower };
+  const powerCutCase = { id: 'operations/power', title: 'Cut the power of a node, and start it', run: testPowerCut };
+  const supportsDiskFaults = disk === 'can fail';
+  const supportsWipe = disk !== undefined && canResize;
   return [
-    ...(disk === 'can fail'
-      ? [...Object.entries(persistentFaults).map(([name, fault]) => buildCase(name, fault)), power]
+    ...(supportsDiskFaults
+      ? [...Object.entries(persistentFaults).map(([name, fault]) => buildCase(name, fault)), powerCutCase]
       : []),
-    ...(disk !== undefined && canResize ? [buildCase('wipe', { is: 'wipe' })] : []),
+    ...(supportsWipe ? [buildCase('wipe', { is: 'wipe' })] : []),
   ];
 }
 
@@ -41,12 +43,12 @@ async function breakFollowerDisk(
   context: CaseContext,
   fault: DiskFault,
 ): Promise<{ readonly client: CanaryClient; readonly node: string }> {
-  const defaultShape = getLabShape(context.recipe);
+  const defaultLabOptions = getLabShape(context.recipe);
   const client = await prepareLabWithWrite(
     context,
     fault.is === 'wipe'
-      ? defaultShape
-      : { ...defaultShape, settings: { ...defaultShape.settings, [diskFaultsKey]: true } },
+      ? defaultLabOptions
+      : { ...defaultLabOptions, settings: { ...defaultLabOptions.settings, [diskFaultsKey]: true } },
   );
   const { lab, roles } = client;
   const node = roles.followers[0] ?? lab.members.find((one) => one !== roles.leader) ?? '';
@@ -59,7 +61,7 @@ async function breakFollowerDisk(
  * Checks that writes continue during a disk fault on a follower, that a warning names the node, and that the repair
  * works.
  */
-async function tryFault(context: CaseContext, fault: DiskFault): Promise<void> {
+async function testDiskFault(context: CaseContext, fault: DiskFault): Promise<void> {
   const { report, labFixture } = context;
   const { client, node } = await breakFollowerDisk(context, fault);
   const { lab } = client;
@@ -71,7 +73,7 @@ async function tryFault(context: CaseContext, fault: DiskFault): Promise<void> {
     lab.view.warnings.some((warning) => warning.node === node || warning.message.includes(node));
   // After a wipe, a product can resynchronise its data by itself, so that no warning appears.
   const hasHealedItself = () => fault.is === 'wipe' && lab.isSteady && labFixture.describeDegradation(lab) === null;
-  const isShown = await lab.waitUntil(
+  const isReportedOrHealed = await lab.waitUntil(
     labFixture.recoveryTimeoutMs,
     () => (isNamedInWarning() && lab.isSteady) || hasHealedItself(),
   );
@@ -79,7 +81,7 @@ async function tryFault(context: CaseContext, fault: DiskFault): Promise<void> {
     buildCheck(
       'law 4: look at the lab',
       `a warning names ${node}, unless it works again`,
-      isShown ? null : 'none does',
+      isReportedOrHealed ? null : 'none does',
     ),
   );
   await repairAndCheck(context, client, writeDuringFault === null ? [] : [writeDuringFault]);
@@ -87,7 +89,7 @@ async function tryFault(context: CaseContext, fault: DiskFault): Promise<void> {
 }
 
 /** Cuts a follower's power, and checks that the suggested repair brings it back with all writes. */
-async function tryPower(context: CaseContext): Promise<void> {
+async function testPowerCut(context: CaseContext): Promise<void> {
   const { client } = await breakFollowerDisk(context, { is: 'power' });
   await client.lab.waitUntil(client.timeoutMs, () => client.lab.isSteady);
   await repairAndCheck(context, client, []);
@@ -103,10 +105,11 @@ async function repairAndCheck(
   const repairCheck = await followAdvice(context, await SimulatedUser.create(client.lab), client, wasRepairedByHand);
   context.report(repairCheck);
   if (repairCheck.result === 'failed') return;
-  for (const n of writesDuringFault) client.rows.add(n);
-  const lost = await client.countLostRows();
+  // `rows` has the numbers of the writes that the client expects to find.
+  for (const write of writesDuringFault) client.rows.add(write);
+  const lostCount = await client.countLostRows();
   let failure: string | null = null;
-  if (lost === null) failure = 'no node can list the writes';
-  else if (lost !== 0) failure = describeLostWriteCount(lost);
+  if (lostCount === null) failure = 'no node can list the writes';
+  else if (lostCount !== 0) failure = describeLostWriteCount(lostCount);
   context.report(buildCheck('law 1: list', 'all acknowledged writes are there', failure, client.lastFailure));
 }

@@ -4,21 +4,21 @@ import { describeNodesMissingWrite, describeLostWriteCount } from './judge-fault
 import { waitUntilWritesWork } from '../../scripted/client-works.ts';
 
 /**
- * Reports a recipe-test check that the lab is healthy after a change, accepts writes, and has all earlier writes on all
- * replicas.
- * @param concurrentWrites the writes that were acknowledged during the change
+ * Checks that after a change the lab is healthy, accepts writes, and has all earlier writes on all replicas. Adds the
+ * outcome to the recipe test's report.
+ * @param concurrentWrites the numbers of the writes that were acknowledged during the change
  */
 export async function checkLabAfterChange(
   { labFixture, report }: CaseContext,
   client: CanaryClient,
-  what: string,
+  changeDescription: string,
   concurrentWrites: readonly number[] = [],
 ): Promise<void> {
   const failure =
     (await labFixture.awaitRecovery()) ??
     (await describeWriteProblem(client)) ??
     (await client.describeUnlistedWrites(concurrentWrites));
-  report(buildCheck(what, 'the lab is healthy, and has all writes', failure, client.lastFailure));
+  report(buildCheck(changeDescription, 'the lab is healthy, and has all writes', failure, client.lastFailure));
 }
 
 /**
@@ -27,13 +27,13 @@ export async function checkLabAfterChange(
  */
 async function describeWriteProblem(client: CanaryClient): Promise<string | null> {
   client.lastFailure = [];
-  const n = await client.write();
-  if (n === null) return 'no write works';
+  const newWrite = await client.write();
+  if (newWrite === null) return 'no write works';
   if (!(await waitUntilWritesWork(client))) return 'writes keep pausing';
-  const lost = await client.countLostRows();
-  if (lost !== 0) return lost === null ? 'no node can list the writes' : describeLostWriteCount(lost);
-  for (const row of [...client.rows, n]) {
-    const nodesMissingWrite = await client.findNodesMissingWrite(row);
+  const lostCount = await client.countLostRows();
+  if (lostCount !== 0) return lostCount === null ? 'no node can list the writes' : describeLostWriteCount(lostCount);
+  for (const write of [...client.rows, newWrite]) {
+    const nodesMissingWrite = await client.findNodesMissingWrite(write);
     if (nodesMissingWrite.length > 0) return describeNodesMissingWrite(nodesMissingWrite);
   }
   return null;

@@ -11,7 +11,10 @@ import { scanShell } from './shell-text.ts';
 import { isSql, findSqlClient, toSqlPassages } from './sql.ts';
 import { findUntypableText } from './typable.ts';
 
-/** The text of a code block that is meant to run, with its node, options and position. */
+/**
+ * The text of a Markdown code block that is meant to run, with its node, options and position. The node and the options
+ * come from the block's fence, the line that opens it.
+ */
 export interface CommandSource extends FenceInfo {
   /** The node that runs the block, or `quorate` for Quorate's own commands. */
   readonly on: string;
@@ -20,8 +23,8 @@ export interface CommandSource extends FenceInfo {
   /** The line of the file in which the text begins. */
   readonly firstLine: number;
   /**
-   * Whether the fence names no node, and only counts as a command because the front matter has a default node. If such
-   * a block cannot run, it is only shown, and the file stays valid.
+   * Whether the fence names no node, so that the block runs on the default node of the front matter. Such a block may
+   * not be meant as a command. If it cannot run, it is only shown, and the file stays valid.
    */
   readonly isGuess: boolean;
 }
@@ -36,11 +39,11 @@ export interface CommandSource extends FenceInfo {
 export function parseCommandBlocks(source: CommandSource, context: ParseContext): readonly WalkthroughBlock[] {
   const { on, text, at, firstLine, language, isGuess } = source;
   const { problems } = context;
-  const add: ReportProblem = (...why) => problems.add(at, ...why);
+  const reportError: ReportProblem = (...why) => problems.add(at, ...why);
   const getLinePosition = (line: number) => ({ line: firstLine + line, column: 1 });
   const isQuorateCommand = on === 'quorate';
-  if (!isQuorateCommand) reportUnknownNode(on, context, add);
-  if (isQuorateCommand && source.save !== null) add('Only the output of a command on a node can be saved.');
+  if (!isQuorateCommand) reportUnknownNode(on, context, reportError);
+  if (isQuorateCommand && source.save !== null) reportError('Only the output of a command on a node can be saved.');
   const isSqlBlock = !isQuorateCommand && isSql(text, language, context);
   const transcriptPassages = isSqlBlock
     ? toSqlPassages(text, source.save !== null, context)
@@ -58,20 +61,25 @@ export function parseCommandBlocks(source: CommandSource, context: ParseContext)
     })),
   );
   const errors = [...(blockError === null ? [] : [{ place: at, why: blockError }]), ...commandErrors];
-  for (const { place, why } of errors)
-    if (isGuess) problems.warn(place, `${why[0]} The block is only shown.`, why[1]);
+  for (const { place, why } of errors) {
+    const [message, fix] = why;
+    if (isGuess) problems.warn(place, `${message} The block is only shown.`, fix);
     else problems.add(place, ...why);
+  }
   if (isGuess && errors.length > 0) return [{ type: 'sample', text }];
   return passages.map((passage): WalkthroughBlock => {
     if (passage.is === 'output') return { type: 'sample', text: passage.text.trimEnd() };
     const isLast = passage === commands.at(-1);
+    // The first command is located at the fence.
     const line = passage === commands[0] ? at.line : firstLine + passage.line;
     // If the fence names no node, the host name in a prompt takes precedence over the default node.
-    const node = isGuess && context.nodes.includes(passage.host ?? '') ? (passage.host ?? on) : on;
+    const usesPromptHost = isGuess && context.nodes.includes(passage.host ?? '');
+    const node = usesPromptHost ? (passage.host ?? on) : on;
     const options = { save: isLast ? source.save : null, fails: isLast && source.fails, volatile: source.volatile };
+    const isValid = errors.length === 0;
     return buildCommandBlock(
       { ...options, node: isQuorateCommand ? null : node, text: passage.text, line },
-      errors.length === 0,
+      isValid,
       context,
     );
   });
@@ -87,11 +95,12 @@ function buildCommandBlock(
   context: ParseContext,
 ): CommandBlock {
   const at = { line: command.line, column: 1 };
-  const add: ReportProblem = (...why) => context.problems.add(at, ...why);
+  const reportError: ReportProblem = (...why) => context.problems.add(at, ...why);
   const { text, node } = command;
-  if (node !== null) lintShellCommand({ node, text }, context, add, (...why) => context.problems.warn(at, ...why));
-  const action = node === null && isValid ? parseQuorateCommand(command, context, add) : null;
-  // Register the saved name only after the validation, because a command cannot use its own output.
+  if (node !== null)
+    lintShellCommand({ node, text }, context, reportError, (...why) => context.problems.warn(at, ...why));
+  const action = node === null && isValid ? parseQuorateCommand(command, context, reportError) : null;
+  // Register the variable for the output only after the validation, because a command cannot use its own output.
   if (command.save !== null) context.saved.add(command.save);
   return { ...command, type: 'command', id: context.nextId('command'), action };
 }
@@ -99,7 +108,8 @@ function buildCommandBlock(
 /** Splits a passage of Quorate's own commands into one passage per command, because no shell runs them. */
 function splitIntoSingleCommands(passage: TranscriptPassage): readonly TranscriptPassage[] {
   if (passage.is === 'output') return [passage];
-  // Each match is a line with its continuation lines. Those with only a comment are dropped.
+  // Each match is a line with its continuation lines. Masking removes comments, so the filter drops lines that are only
+  // a comment.
   return [...passage.text.matchAll(/(?:\\\n|.)+/g)]
     .filter(([text]) => scanShell(text).maskedText.trim() !== '')
     .map(({ index, 0: text }) => ({
@@ -110,8 +120,8 @@ function splitIntoSingleCommands(passage: TranscriptPassage): readonly Transcrip
 }
 
 /**
- * Returns why the block as a whole cannot run, or null: it is empty, only has comments, or is SQL or data that a shell
- * would get.
+ * Returns why the block as a whole cannot run, or null. It cannot run if it is empty, only has comments, is SQL in a
+ * lab without an SQL client, or is data that a shell would get.
  */
 function validateBlock(
   { text, language }: CommandSource,
@@ -146,7 +156,8 @@ function validatePassage(
 ): ReturnType<typeof findUntypableText> {
   // Remove the word `quorate` from Quorate's own commands, or it would be reported as a program that nodes lack.
   const errors = findUntypableText(on === 'quorate' ? text.replace('quorate', '') : text);
-  if (host === undefined || host === on || isGuess || !nodes.includes(host)) return errors;
+  const promptContradictsFence = host !== undefined && host !== on && !isGuess && nodes.includes(host);
+  if (!promptContradictsFence) return errors;
   return [
     ...errors,
     { line: 0, why: [`This prompt is of ${host}, but the fence names ${on}.`, 'Write a fence for each node.'] },

@@ -8,46 +8,46 @@ import { parseOvsdbSyncStatus, type SyncStatus } from './status.ts';
 
 export interface SyncSourceOptions extends Pick<DatabaseServerOptions, 'sockets' | 'node' | 'database' | 'now'> {
   /**
-   * Called with `role` if the server's role, its replication source or its connection to that source has changed, or if
-   * it has started or stopped responding. Called with `same` for a response like the last one.
+   * Called after each response, and when the server stops responding. `change` is `same` if the response repeats the
+   * last one, and `role` for any change: of the role, the upstream, the connection to it, or whether the server
+   * responds.
    */
-  readonly onChange: (what: 'role' | 'same') => void;
+  readonly onChange: (change: 'role' | 'same') => void;
 }
 
 /**
- * The interval between two polls while all is well. It is less than `serverInactivityProbe.idleMs`, so that no server
- * needs an `echo` in addition.
+ * The interval between two polls while all is well. It is less than `serverInactivityProbe.idleMs`, so that the polls
+ * also serve as keepalives.
  */
 export const syncPollIntervalMs = 900;
 const statusTimeoutMs = 2000;
 /** The age at which a status is stale. */
 const maxStatusAgeMs = 15_000;
 /**
- * How long an established connection to the replication source is assumed to persist, if the source stays the same and
- * `poll` is not called. A check takes 10 ms of processor time in the node, a hundred times as much as a request to the
- * server, because the kernel goes through the table of all its sockets.
+ * How long an established connection to the upstream is assumed to persist. A check takes 10 ms of processor time in
+ * the node, a hundred times as much as a request to the server, because the kernel goes through the table of all its
+ * sockets.
  */
 const connectionCacheMs = 5000;
 
 /**
- * Observes one server of an active-backup database: whether it responds, and its `sync-status`, which has its role and,
- * for a backup, the address that it replicates from (its source). That status can claim to replicate from a dead
- * source, so this also checks whether the process has a TCP connection to that address. The server pushes none of this,
- * so it is polled.
+ * Observes one server of an active-backup database by polling its `sync-status`. That status has the server's role and,
+ * for a backup, its *upstream*: the address that it replicates from. The status can name an upstream that is dead, so
+ * this class also checks whether the server's process has a TCP connection to that address.
  */
 export class SyncSource {
   readonly #server: DatabaseServer;
   #status: SyncStatus | null = null;
-  #connected: boolean | null = null;
-  #statusAt: Millis | null = null;
-  /** When its connections were last read, or null if they must be read again. */
-  #connectionsAt: Millis | null = null;
+  #isConnectedToUpstream: boolean | null = null;
+  #statusReadAt: Millis | null = null;
+  /** When the process's TCP connections were last read, or null if they must be read again. */
+  #connectionsReadAt: Millis | null = null;
   /** Whether the status belongs to the current session. After a restart, a server may have another role. */
   #isStatusCurrent = false;
-  #absentAt: Millis | null = null;
+  #firstAbsentAt: Millis | null = null;
   /** Whether there is a database file on a node without a server; null while unknown. */
-  #hasFile: boolean | null = null;
-  #stopReading: () => void = () => {};
+  #hasDatabaseFile: boolean | null = null;
+  #cancelFileCheck: () => void = () => {};
 
   constructor(private readonly options: SyncSourceOptions) {
     this.#server = new DatabaseServer({
@@ -58,7 +58,7 @@ export class SyncSource {
       begin: async () => undefined,
       onBegun: () => void this.poll(),
       poll: (session) => this.#pollStatus(session),
-      onChange: () => this.#serverChanged(),
+      onChange: () => this.#handleServerChange(),
     });
   }
 
@@ -71,7 +71,7 @@ export class SyncSource {
     return this.#server.responds && this.#isStatusCurrent;
   }
 
-  /** Whether the server responds, or the node reports that there is none. */
+  /** Whether the server responds, or the node reports that no server listens. */
   get nodeResponds(): boolean {
     return this.answers || this.absent;
   }
@@ -87,26 +87,29 @@ export class SyncSource {
     return this.#server.absent;
   }
 
-  /** Whether no server listens, although there was one: it has responded before, or there is a database file. */
+  /** Whether no server listens, although one has run before: it has responded earlier, or there is a database file. */
   get stopped(): boolean {
-    return this.absent && (this.#status !== null || this.#hasFile === true);
+    return this.absent && (this.#status !== null || this.#hasDatabaseFile === true);
   }
 
-  /** When the server last responded, or when the node reported that there is none. Null before either. */
+  /**
+   * When the server last responded. If it never has, when the node first reported that no server listens. Null before
+   * either.
+   */
   get lastAnswerAt(): Millis | null {
-    if (this.#status === null) return this.#absentAt;
-    return Math.max(this.#server.lastAnswerAt ?? 0, this.#statusAt ?? 0);
+    if (this.#status === null) return this.#firstAbsentAt;
+    return Math.max(this.#server.lastAnswerAt ?? 0, this.#statusReadAt ?? 0);
   }
 
   /** The last known status. Null if there is none, or if the server responds but the status is stale. */
   get status(): SyncStatus | null {
-    const isStale = this.answers && this.options.now() - (this.#statusAt ?? 0) > maxStatusAgeMs;
+    const isStale = this.answers && this.options.now() - (this.#statusReadAt ?? 0) > maxStatusAgeMs;
     return isStale ? null : this.#status;
   }
 
-  /** Whether its process has an established connection to the source in its status; null while unknown. */
+  /** Whether the server's process has an established connection to its upstream; null while unknown. */
   get connected(): boolean | null {
-    return this.#connected;
+    return this.#isConnectedToUpstream;
   }
 
   /** Whether everything that can be known at present has been read. */
@@ -119,7 +122,10 @@ export class SyncSource {
     return this.answers ? this.#server.monitors : null;
   }
 
-  /** How current the server's contents are. 2: it accepts writes. 0: it is read-only, and may be behind. */
+  /**
+   * How current the server's contents are, for choosing the server to read from. An active server ranks higher than a
+   * read-only one, which may be behind.
+   */
   get rank(): 0 | 2 {
     return this.status?.state === 'active' ? 2 : 0;
   }
@@ -130,42 +136,42 @@ export class SyncSource {
   }
 
   /**
-   * Polls the status and the connection at once, because something has changed. Resolves after the response or its
+   * Polls the status and the connection immediately, because something has changed. Resolves after the response or its
    * timeout, and never rejects.
    */
   poll(): Promise<void> {
-    this.#connectionsAt = null;
+    this.#connectionsReadAt = null;
     return this.#server.poll();
   }
 
   close(): void {
-    this.#stopReading();
+    this.#cancelFileCheck();
     this.#server.close();
   }
 
-  #serverChanged(): void {
-    if (this.absent) this.#absentAt ??= this.options.now();
-    if (this.absent && this.#status === null) this.#findFile();
+  #handleServerChange(): void {
+    if (this.absent) this.#firstAbsentAt ??= this.options.now();
+    if (this.absent && this.#status === null) this.#checkForDatabaseFile();
     this.options.onChange('role');
   }
 
   /** Whether it is known if an absent server was stopped or never existed. */
   get #isAbsenceExplained(): boolean {
-    return this.#status !== null || this.#hasFile !== null || this.options.database.file === undefined;
+    return this.#status !== null || this.#hasDatabaseFile !== null || this.options.database.file === undefined;
   }
 
   /**
    * Checks whether there is a database file. Its first bytes are enough; for a missing file the stream ends at once.
    */
-  #findFile(): void {
+  #checkForDatabaseFile(): void {
     const { sockets, database, onChange } = this.options;
     if (database.file === undefined) return;
-    this.#stopReading();
+    this.#cancelFileCheck();
     const file = sockets.open(`file:${database.file}`);
     const setHasFile = (hasFile: boolean) => {
-      this.#stopReading = () => {};
-      if (this.#hasFile === hasFile) return;
-      this.#hasFile = hasFile;
+      this.#cancelFileCheck = () => {};
+      if (this.#hasDatabaseFile === hasFile) return;
+      this.#hasDatabaseFile = hasFile;
       onChange('role');
     };
     let isDone = false;
@@ -178,7 +184,7 @@ export class SyncSource {
     file.onClose(() => {
       if (!isDone) setHasFile(false);
     });
-    this.#stopReading = () => {
+    this.#cancelFileCheck = () => {
       isDone = true;
       file.close();
     };
@@ -188,16 +194,16 @@ export class SyncSource {
   async #pollStatus(session: JsonRpcSession): Promise<void> {
     const { now, onChange } = this.options;
     try {
-      const timeoutMs = this.#statusAt === null ? firstResponseTimeoutMs : statusTimeoutMs;
+      const timeoutMs = this.#statusReadAt === null ? firstResponseTimeoutMs : statusTimeoutMs;
       const response = await session.call('ovsdb-server/sync-status', [], timeoutMs);
       const status = parseOvsdbSyncStatus(typeof response === 'string' ? response : '');
       const connected = await this.#isConnectedTo(status.from);
-      const previousResult = [this.#status, this.#connected];
+      const previousResult = [this.#status, this.#isConnectedToUpstream];
       const isFirstOfSession = !this.#isStatusCurrent;
       this.#isStatusCurrent = true;
       this.#status = status;
-      this.#connected = connected;
-      this.#statusAt = now();
+      this.#isConnectedToUpstream = connected;
+      this.#statusReadAt = now();
       const hasChanged = isFirstOfSession || JSON.stringify(previousResult) !== JSON.stringify([status, connected]);
       onChange(hasChanged ? 'role' : 'same');
     } catch (error) {
@@ -206,23 +212,23 @@ export class SyncSource {
   }
 
   /**
-   * Whether the server's process has a connection to this address, or null if its connections could not be read. A
+   * Whether the server's process has a connection to this upstream, or null if its connections could not be read. A
    * positive result is cached for {@link connectionCacheMs}.
    */
-  async #isConnectedTo(source: string | null): Promise<boolean | null> {
+  async #isConnectedTo(upstream: string | null): Promise<boolean | null> {
     const { sockets, database, now } = this.options;
-    if (source === null) return false;
-    const wasConnectedToSource =
-      this.#connected === true && source === this.#status?.from && this.#connectionsAt !== null;
-    if (wasConnectedToSource && now() - (this.#connectionsAt ?? 0) < connectionCacheMs) return true;
-    this.#connectionsAt = now();
+    if (upstream === null) return false;
+    const wasConnectedToUpstream =
+      this.#isConnectedToUpstream === true && upstream === this.#status?.from && this.#connectionsReadAt !== null;
+    if (wasConnectedToUpstream && now() - (this.#connectionsReadAt ?? 0) < connectionCacheMs) return true;
+    this.#connectionsReadAt = now();
     const connections = await readProcessConnections(sockets, database.ctl.replace(/\.ctl$/, '.pid'), statusTimeoutMs);
-    return connections === null ? null : connections.some(leadsTo(source));
+    return connections === null ? null : connections.some(isConnectionTo(upstream));
   }
 }
 
-/** Returns a predicate for connections to this source, e.g. `tcp:172.28.31.11:6641`. */
-function leadsTo(source: string): (one: { readonly address: string; readonly port: number }) => boolean {
-  const [, address, port] = /^(?:tcp|ssl):\[?([^\]]+?)\]?:(\d+)$/.exec(source) ?? [];
+/** Returns a predicate for connections to this upstream, e.g. `tcp:172.28.31.11:6641`. */
+function isConnectionTo(upstream: string): (one: { readonly address: string; readonly port: number }) => boolean {
+  const [, address, port] = /^(?:tcp|ssl):\[?([^\]]+?)\]?:(\d+)$/.exec(upstream) ?? [];
   return (one) => one.address === address && one.port === Number(port);
 }

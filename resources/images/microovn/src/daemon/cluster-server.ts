@@ -10,8 +10,9 @@ import { unixctl } from './streams.ts';
 import * as supervisor from './supervisor.ts';
 import { writeDaemonLog } from './log.ts';
 
-/** The ports for Raft between the voters, and for members that access the database as clients. */
+/** The port for Raft between the voters. */
 const RAFT_PORT = 6645;
+/** The port for members that access the database as clients. */
 export const CLIENT_PORT = 6646;
 
 const SCHEMA = '/usr/share/microovn/microovn.ovsschema';
@@ -47,38 +48,40 @@ export class ClusterServer {
   }
 
   /** Creates a new database with this node as its only voter, and waits until the server is ready. */
-  async create(address: string): Promise<void> {
+  async create(daemonAddress: string): Promise<void> {
     this.#deleteFiles();
-    await runSystemProgram('ovsdb-tool', ['create-cluster', this.paths.databaseFile, SCHEMA, toRaftAddress(address)]);
+    await runSystemProgram('ovsdb-tool', [
+      'create-cluster',
+      this.paths.databaseFile,
+      SCHEMA,
+      toRaftAddress(daemonAddress),
+    ]);
     await this.#serve(this.paths.databaseFile);
     await this.waitUntilConnected(60_000);
   }
 
-  /**
-   * Joins the Raft cluster as a voter. Returns when the replica is up to date.
-   * @param others daemon addresses of the existing voters
-   */
-  async join(address: string, others: readonly string[]): Promise<void> {
+  /** Joins the Raft cluster as a voter. Returns when the replica is up to date. */
+  async join(daemonAddress: string, voterDaemonAddresses: readonly string[]): Promise<void> {
     await this.stop();
-    const remotes = others.map(toRaftAddress);
+    const remotes = voterDaemonAddresses.map(toRaftAddress);
     const { databaseFile } = this.paths;
     await runSystemProgram('ovsdb-tool', [
       'join-cluster',
       databaseFile,
       DATABASE_NAME,
-      toRaftAddress(address),
+      toRaftAddress(daemonAddress),
       ...remotes,
     ]);
     await this.#serve(databaseFile);
     await this.waitUntilConnected(20_000);
     // If this member lost its replica earlier, its old server is still listed under the same address. Remove that
     // entry, which would count towards the quorum.
-    await this.#kickAll((server) => server.address === toRaftAddress(address) && !server.isSelf);
+    await this.#kickAll((server) => server.address === toRaftAddress(daemonAddress) && !server.isSelf);
   }
 
-  /** Runs the server as a non-voting relay of the voters, unless it already does. `voters` are daemon addresses. */
-  async relay(voters: readonly string[]): Promise<void> {
-    const remotes = voters.map((voter) => `ssl:${bracketIpv6(bareAddress(voter))}:${CLIENT_PORT}`);
+  /** Runs the server as a non-voting relay of these voters, unless it already does. */
+  async relay(voterDaemonAddresses: readonly string[]): Promise<void> {
+    const remotes = voterDaemonAddresses.map((voter) => `ssl:${bracketIpv6(bareAddress(voter))}:${CLIENT_PORT}`);
     const databaseSpec = `relay:${DATABASE_NAME}:${remotes.join(',')}`;
     if (this.mode === 'relay' && this.#readDatabaseSpec() === databaseSpec) return;
     await this.stop();
@@ -98,18 +101,14 @@ export class ClusterServer {
     await this.stop();
   }
 
-  /** Stops the server and deletes the replica. */
   async stop(): Promise<void> {
     if (supervisor.isEnabled('cluster')) await supervisor.stop('cluster');
     this.#deleteFiles();
   }
 
-  /**
-   * Removes the servers of another member from the Raft cluster, which needs a majority.
-   * @param address the member's daemon address, `ip:6686`
-   */
-  kickMember(address: string): Promise<void> {
-    return this.kickServer(toRaftAddress(address));
+  /** Removes the servers of another member from the Raft cluster, which needs a majority. */
+  kickMember(daemonAddress: string): Promise<void> {
+    return this.kickServer(toRaftAddress(daemonAddress));
   }
 
   /**
@@ -117,8 +116,8 @@ export class ClusterServer {
    * The servers are kicked by id. A rebuilt server shares its address with its old entry, and OVSDB then finds neither
    * by address (see `raft_lookup_server_best_match` in ovsdb/raft.c).
    */
-  kickServer(address: string): Promise<void> {
-    return this.#kickAll((server) => server.address === address);
+  kickServer(raftAddress: string): Promise<void> {
+    return this.#kickAll((server) => server.address === raftAddress);
   }
 
   /** Lists the Raft addresses of all servers as this node's server knows them, e.g. `ssl:172.28.31.11:6645`. */
@@ -174,9 +173,9 @@ export class ClusterServer {
   }
 }
 
-/** Returns a member's Raft address. @param address the daemon's address, `ip:6686` */
-export function toRaftAddress(address: string): string {
-  return `ssl:${bracketIpv6(bareAddress(address))}:${RAFT_PORT}`;
+/** Converts a member's daemon address, `ip:6686`, to its Raft address. */
+export function toRaftAddress(daemonAddress: string): string {
+  return `ssl:${bracketIpv6(bareAddress(daemonAddress))}:${RAFT_PORT}`;
 }
 
 /**
