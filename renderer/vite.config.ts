@@ -5,7 +5,7 @@ import { defineConfig, type Plugin } from 'vite';
 import { buildManualPage } from './shell/manual/build-page.ts';
 
 /** A plugin that converts the manual's Markdown files, which `shell/manual/pages.ts` imports, into page objects. */
-const manual: Plugin = {
+const manualPlugin: Plugin = {
   name: 'manual',
   transform: {
     filter: { id: /\.md\?manual$/ },
@@ -17,7 +17,10 @@ const manual: Plugin = {
   },
 };
 
-/** A plugin that emits ELK's licence and a note on where its source is, as that licence requires. */
+/**
+ * A plugin that emits the licence of the graph layout library ELK and a note on where its source is, as that licence
+ * requires.
+ */
 const elkLicence: Plugin = {
   name: 'elk-licence',
   async generateBundle() {
@@ -52,7 +55,7 @@ export default defineConfig({
   root: fileURLToPath(new URL('.', import.meta.url)),
   base: './',
   plugins: [
-    manual,
+    manualPlugin,
     elkLicence,
     fontLicences,
     // Our components always use runes. For those of dependencies, the compiler detects the mode.
@@ -62,15 +65,17 @@ export default defineConfig({
     outDir: fileURLToPath(new URL('../dist/renderer', import.meta.url)),
     emptyOutDir: true,
     target: 'chrome120',
-    // Inline the fonts in the style sheet, which is reloaded if its request is cancelled (lib/styles.ts).
+    // Inline the fonts in the style sheet. The app retries a cancelled request for the style sheet (lib/styles.ts), but
+    // not one for a font.
     assetsInlineLimit: (file) => file.endsWith('.woff2'),
     // A large bundle is acceptable: it is served locally, and it contains the manual.
     chunkSizeWarningLimit: 3500,
     rolldownOptions: {
       // Do not print plugin timings: they are noise for a user who is starting Quorate.
       checks: { pluginTimings: false },
-      // Emit a single bundle. Browsers cancel requests while a lab starts, and never retry a module that failed to load
-      // (see index.html). ELK runs in a worker, which can be restarted (lab/network/picture/elk.ts).
+      // Emit a single bundle. Browsers cancel requests when a starting lab changes the network, and never retry a
+      // module that failed to load (see index.html). Only the graph layout library ELK is separate: it runs in a
+      // worker, which can be restarted (lab/network/picture/elk.ts).
       output: { codeSplitting: false },
     },
   },

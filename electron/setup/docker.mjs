@@ -35,7 +35,7 @@ export const hasNoTraceOfEngine = () =>
  * Returns `docker.io`, and the packages that it only recommends but needs on this system. From Debian 13, the `docker`
  * command is a package of its own. Debian's testing and unstable releases have no version number.
  */
-function dockerPackages() {
+function listDockerPackages() {
   const osRelease = readSystemFile('/etc/os-release');
   const version = /^VERSION_ID="?(\d+)/m.exec(osRelease)?.[1];
   const hasSeparateCliPackage = /^ID=debian$/m.test(osRelease) && (version === undefined || Number(version) >= 13);
@@ -52,25 +52,29 @@ function dockerPackages() {
  * Asks once for permission to install everything that a machine without an engine needs. One run of apt is much faster
  * than several.
  * @param {readonly string[]} otherPackages more packages to install with Docker
- * @returns {Promise<() => Promise<string>>} a function that installs and starts Docker, and returns a remark
+ * @returns {Promise<() => Promise<string>>} a function that installs and starts Docker, and returns a summary for the
+ *   user
  * @throws SetupError if the user does not agree
  */
 export async function askToInstallDocker(otherPackages) {
-  const missing = listMissingPackages([...dockerPackages(), ...bootstrapPackages(), ...otherPackages]);
-  await askToInstall(missing, isRoot() ? ', and start Docker' : `, start Docker, and ${describeJoiningDockerGroup()}`);
+  const missingPackages = listMissingPackages([...listDockerPackages(), ...bootstrapPackages(), ...otherPackages]);
+  await askToInstall(
+    missingPackages,
+    isRoot() ? ', and start Docker' : `, start Docker, and ${describeJoiningDockerGroup()}`,
+  );
   return async () => {
     const startedAt = performance.now();
-    const remark = await installPackages(missing);
+    const installSummary = await installPackages(missingPackages);
     await startDocker();
-    return `${remark} in ${((performance.now() - startedAt) / 1000).toFixed(1)} s`;
+    return `${installSummary} in ${((performance.now() - startedAt) / 1000).toFixed(1)} s`;
   };
 }
 
 /** Starts the daemon as a systemd service, or without systemd as a detached process. Does not wait for its socket. */
 export async function startDocker() {
   if (hasSystemd()) await runAsRoot(['systemctl', 'start', 'docker']);
-  // Without systemd, dockerd runs in the background, and appends its output to the log (`$0`). The inner setsid
-  // detaches it from the shell. The outer setsid detaches from sudo's terminal, which sends SIGHUP when sudo exits.
+  // Without systemd, dockerd runs in the background, and appends its output to the log (`$0`). The second setsid
+  // detaches it from the shell. The first detaches the shell from sudo's terminal, which sends SIGHUP when sudo exits.
   else
     await runAsRoot([
       'setsid',

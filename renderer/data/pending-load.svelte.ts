@@ -9,9 +9,8 @@ import type { Shell } from '../lib/shell.svelte.ts';
  */
 export class PendingLoad {
   sources = $state.raw<readonly DataSource[]>([]);
-  /** Whether the files are added to the existing data instead of replacing it. */
   add = $state(false);
-  /** The progress message of the running check. */
+  /** The progress message of the running check. Empty before the first message. */
   progress = $state('');
   preview = $state.raw<DataPreview | null>(null);
   error = $state.raw<WireError | null>(null);
@@ -20,7 +19,7 @@ export class PendingLoad {
   readonly losses = $derived(this.preview?.errors.filter(({ losesData }) => losesData) ?? []);
 
   #checkAborter = new AbortController();
-  #resolveConfirmation: (agrees: boolean) => void = () => undefined;
+  #resolveConfirmation: (isConfirmed: boolean) => void = () => undefined;
   /** Resolves when the previous check has freed the node's memory. The next check waits for that. */
   #previousCheck = Promise.resolve();
 
@@ -36,8 +35,12 @@ export class PendingLoad {
     this.cancel();
     this.#checkAborter = new AbortController();
     const { signal } = this.#checkAborter;
-    [this.sources, this.add, this.progress, this.preview, this.error] = [sources, add, '', null, null];
-    this.#previousCheck = this.#previousCheck.then(() => (signal.aborted ? undefined : this.#run(signal)));
+    this.sources = sources;
+    this.add = add;
+    this.progress = '';
+    this.preview = null;
+    this.error = null;
+    this.#previousCheck = this.#previousCheck.then(() => (signal.aborted ? undefined : this.#checkAndLoad(signal)));
   }
 
   /** Starts the load, even if the preview has errors that lose data. */
@@ -52,7 +55,7 @@ export class PendingLoad {
     this.#resolveConfirmation(false);
   }
 
-  async #run(signal: AbortSignal): Promise<void> {
+  async #checkAndLoad(signal: AbortSignal): Promise<void> {
     const { shell, lab, add, sources } = this;
     const context = {
       client: shell.client,
@@ -72,8 +75,10 @@ export class PendingLoad {
       });
     } catch (thrown) {
       // After an abort the dialog cannot show the error, so a load that failed to start is reported by the shell.
-      if (!signal.aborted) [this.preview, this.error] = [null, toWireError(thrown)];
-      else if (this.isStarting) shell.showError(toWireError(thrown));
+      if (!signal.aborted) {
+        this.preview = null;
+        this.error = toWireError(thrown);
+      } else if (this.isStarting) shell.showError(toWireError(thrown));
       this.isStarting = false;
     }
   }

@@ -15,7 +15,7 @@ import {
   type CommandRunner,
 } from './verb-parts.ts';
 
-/** Declares the commands that create, show and remove labs, with their help texts. */
+/** Declares the verbs that create, show and remove labs, with their help texts. */
 export function addLabVerbs(program: Command, runner: CommandRunner): void {
   program
     .command('recipes')
@@ -51,7 +51,7 @@ export function addLabVerbs(program: Command, runner: CommandRunner): void {
       runner.withWorkbench(
         wantsJson(options),
         (cli, verbs) => verbs.runListCommand(cli),
-        // Shows the labs' names at once, while the backend is still loading.
+        // This callback runs while the backend is still loading, so that the labs' names appear at once.
         async (cli) => {
           if (!wantsJson(options)) await (await import('../labs/lab-names.ts')).showLabNamesDraft(cli);
         },
@@ -72,7 +72,7 @@ export function addLabVerbs(program: Command, runner: CommandRunner): void {
     .option(
       '--for <condition>',
       '`healthy` (the default), or a condition in the syntax of walkthroughs',
-      (text, earlier: readonly string[] = []) => [...earlier, text],
+      (condition, earlierConditions: readonly string[] = []) => [...earlierConditions, condition],
     )
     .option('--timeout <duration>', 'e.g. 90s or 5m; with 0, check once and do not wait', '2m')
     .addOption(jsonOption())

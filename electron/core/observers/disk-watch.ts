@@ -9,8 +9,8 @@ import type { ObservedLab, SourceOptions } from './observed-lab.ts';
 import type { Observations } from './observer.ts';
 import { PolledSource } from './polled-source.ts';
 
-/** `timeout`: of one read of a node's fault file. `interval`: between two reads. */
-const pollTimesMs = { timeout: 3000, interval: 1000 };
+const readTimeoutMs = 3000;
+const pollIntervalMs = 1000;
 
 /**
  * Polls the faults that have been injected into each node's disk.
@@ -37,24 +37,24 @@ export function watchDisks(lab: ObservedLab): (observations: Observations) => Ob
  * @param disks the faults by node
  */
 export function withDiskFaults(
-  lab: string,
+  labName: string,
   observations: Observations,
   disks: ReadonlyMap<string, DiskFaults>,
 ): Observations {
   const describeFailingDisk = (node: string) => {
-    const { full, errors } = disks.get(node) ?? {};
-    return full || errors ? `the disk of ${node} ${errors ? 'fails each sync' : 'is full'}` : null;
+    const { full: isFull, errors: failsToSync } = disks.get(node) ?? {};
+    return isFull || failsToSync ? `the disk of ${node} ${failsToSync ? 'fails each sync' : 'is full'}` : null;
   };
-  const markDatabase = (database: DatabaseView): DatabaseView => {
+  const applyDiskFaults = (database: DatabaseView): DatabaseView => {
     const [leaderDiskProblem] = database.replicas.flatMap(({ node, answers, leads }) =>
       answers && leads === true ? (describeFailingDisk(node) ?? []) : [],
     );
     const { clientCheck, ...withoutClientCheck } = database;
-    // A successful client check is dropped, since it would contradict the outage. The observed values are spread last,
-    // so that an observed outage or impairment wins over the one that is added here.
+    const isClientCheckMisleading = leaderDiskProblem !== undefined && clientCheck?.works === true;
+    // The spread of the observed values comes last, so that an observed outage or impairment wins over the added one.
     return {
       ...(leaderDiskProblem === undefined ? {} : { outage: { why: leaderDiskProblem, partly: true } }),
-      ...(leaderDiskProblem !== undefined && clientCheck?.works === true ? withoutClientCheck : database),
+      ...(isClientCheckMisleading ? withoutClientCheck : database),
       replicas: database.replicas.map((replica) => {
         const { node, answers, leads, kind } = replica;
         if (answers && leads === true) return { ...replica, status: describeFailingDisk(node) ?? replica.status };
@@ -67,13 +67,13 @@ export function withDiskFaults(
   const warnings = [...disks].map(([node, faults]): Warning => ({
     code: 'disk/fault',
     message: `The disk of ${node} ${describeDiskFaults(faults)}.`,
-    ...advise(lab, 'End the fault', { do: 'heal', of: 'disks' }),
+    ...advise(labName, 'End the fault', { do: 'heal', of: 'disks' }),
     node,
   }));
   return {
     ...observations,
     disks,
-    databases: observations.databases.map(markDatabase),
+    databases: observations.databases.map(applyDiskFaults),
     warnings: [...warnings, ...observations.warnings],
   };
 }
@@ -94,11 +94,7 @@ class DiskSource extends PolledSource {
   protected async pollOnce(): Promise<void> {
     const { sockets } = this.options;
     try {
-      const file = await readNodeFile(
-        sockets,
-        `file:${diskFaultFiles.faults}`,
-        pollTimesMs.timeout * sockets.timeoutFactor,
-      );
+      const file = await readNodeFile(sockets, `file:${diskFaultFiles.faults}`, readTimeoutMs * sockets.timeoutFactor);
       this.#faults = parseDiskFaults(file?.toString() ?? '');
     } catch (error) {
       // The other sources report a node that does not respond.
@@ -107,7 +103,7 @@ class DiskSource extends PolledSource {
   }
 
   protected getPollIntervalMs(): number {
-    return pollTimesMs.interval;
+    return pollIntervalMs;
   }
 
   protected afterPoll(): void {

@@ -5,31 +5,34 @@ import { writeFollowUpStates, type FollowUpList } from './recovery/follow-up-sta
 
 /**
  * Tracks the follow-up actions that a run performs after the deploy. Their states are stored on the nodes, so that a
- * later run can continue if the backend is killed. Each write has a higher sequence number (`seq`), which identifies
- * the newest among the nodes' copies. A skipped action has the state `left`. In all methods, `done` is the number of
- * actions that this run has already completed.
+ * later run can continue if the backend is killed. Each write has a higher sequence number, which identifies the newest
+ * among the nodes' copies.
  */
 export class FollowUps {
   #states: readonly FollowUpState[];
-  #seq: number;
+  #sequenceNumber: number;
 
   constructor(
     private readonly engine: Pick<Engine, 'list' | 'copyInto'>,
     private readonly lab: string,
     /** Index of the first action to run. Earlier ones are skipped. */
     private readonly from: number,
-    before: Pick<FollowUpList, 'actions' | 'seq'>,
+    storedList: Pick<FollowUpList, 'actions' | 'seq'>,
     /** Plans the action at `index` from the lab's current state. */
     private readonly plan: (index: number) => Promise<readonly Step[]>,
   ) {
-    const toSkippedState = (state: FollowUpState) => (state === 'done' ? state : ('left' as const));
-    this.#states = before.actions.map(({ state }, index) => (index < from ? toSkippedState(state) : 'todo'));
-    this.#seq = before.seq;
+    const skipped: FollowUpState = 'left';
+    const toSkippedState = (state: FollowUpState): FollowUpState => (state === 'done' ? state : skipped);
+    this.#states = storedList.actions.map(({ state }, index) => (index < from ? toSkippedState(state) : 'todo'));
+    this.#sequenceNumber = storedList.seq;
   }
 
-  /** Returns the steps of the next action, or null if there are no more actions. */
-  async planNext(done: number): Promise<readonly Step[] | null> {
-    return this.from + done < this.#states.length ? this.plan(this.from + done) : null;
+  /**
+   * Returns the steps of the next action, or null if there are no more actions.
+   * @param completedCount the number of actions that this run has completed
+   */
+  async planNext(completedCount: number): Promise<readonly Step[] | null> {
+    return this.from + completedCount < this.#states.length ? this.plan(this.from + completedCount) : null;
   }
 
   /** Stores the initial states, in which no action has started. Called as soon as the nodes are running. */
@@ -41,14 +44,14 @@ export class FollowUps {
    * Stores the state of the next action: 'begun' before its first command, 'done' after its last.
    * @throws LabError if no node can store it
    */
-  async mark(done: number, state: 'begun' | 'done'): Promise<void> {
-    await this.#write(this.#states.with(this.from + done, state));
+  async mark(completedCount: number, state: 'begun' | 'done'): Promise<void> {
+    await this.#write(this.#states.with(this.from + completedCount, state));
   }
 
   async #write(states: readonly FollowUpState[]): Promise<void> {
     // Update the states in memory first: if the write fails, the next write still includes this change.
     this.#states = states;
-    this.#seq++;
-    await writeFollowUpStates(this.engine, this.lab, { seq: this.#seq, states });
+    this.#sequenceNumber++;
+    await writeFollowUpStates(this.engine, this.lab, { seq: this.#sequenceNumber, states });
   }
 }

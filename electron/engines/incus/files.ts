@@ -40,29 +40,29 @@ export class IncusNodeFiles {
    * Writes files owned by root, and creates missing folders.
    * @throws LabError 'input/invalid' for paths below `/run`
    */
-  async write(id: string, files: readonly NewFile[]): Promise<void> {
+  async write(nodeId: string, files: readonly NewFile[]): Promise<void> {
     // `/run` is a tmpfs, so a file that is written there before the node starts would be hidden.
     for (const { path } of files)
       if (!path.startsWith('/') || /^\/(var\/)?run\//.test(path))
         throw new LabError('input/invalid', `Files cannot be copied to ${path}.`, { field: 'path' });
-    if (isMachineId(id) && (await findInstance(this.api, id))?.status !== 'Running')
+    if (isMachineId(nodeId) && (await findInstance(this.api, nodeId))?.status !== 'Running')
       throw createMachineNotRunningError();
-    for (const file of files) await retryWhileBooting(this.api, () => this.#write(id, file));
+    for (const file of files) await retryWhileBooting(this.api, () => this.#write(nodeId, file));
   }
 
   /** Reads one file. Returns null if there is no regular file at that path. */
-  read(id: string, path: string): Promise<Uint8Array | null> {
-    return this.#withReadableInstance(id, path, (instancePath) => this.#read(instancePath, path));
+  read(nodeId: string, path: string): Promise<Uint8Array | null> {
+    return this.#withReadableInstance(nodeId, path, (instancePath) => this.#read(instancePath, path));
   }
 
   /** Reads the last `maxBytes` of a file. Returns null if there is no regular file at that path. */
-  readEnd(id: string, path: string, maxBytes: number): Promise<FileEnd | null> {
-    return this.#withReadableInstance(id, path, (instancePath) => this.#readEnd(instancePath, path, maxBytes));
+  readEnd(nodeId: string, path: string, maxBytes: number): Promise<FileEnd | null> {
+    return this.#withReadableInstance(nodeId, path, (instancePath) => this.#readEnd(instancePath, path, maxBytes));
   }
 
   /** Reads the regular files directly in a folder, keyed by name. Returns null if the path does not exist. */
-  readFolder(id: string, path: string): Promise<ReadonlyMap<string, Uint8Array> | null> {
-    return this.#withReadableInstance(id, path, async (instancePath) => {
+  readFolder(nodeId: string, path: string): Promise<ReadonlyMap<string, Uint8Array> | null> {
+    return this.#withReadableInstance(nodeId, path, async (instancePath) => {
       const names = await this.#listNames(instancePath, path);
       if (names === null) return null;
       const files = new Map<string, Uint8Array>();
@@ -75,14 +75,14 @@ export class IncusNodeFiles {
   }
 
   /** Lists the names in a folder. Returns null if the path does not exist. */
-  listFolder(id: string, path: string): Promise<readonly string[] | null> {
-    return this.#withReadableInstance(id, path, (instancePath) => this.#listNames(instancePath, path));
+  listFolder(nodeId: string, path: string): Promise<readonly string[] | null> {
+    return this.#withReadableInstance(nodeId, path, (instancePath) => this.#listNames(instancePath, path));
   }
 
   async #listNames(instancePath: string, path: string): Promise<readonly string[] | null> {
-    // null means that the path is not a folder, and undefined that it does not exist.
-    const names = await this.#requestPath(instancePath, path, (call) => this.api.folder(call));
-    if (names === null) throw new LabError('input/invalid', `${path} is not a folder.`, { field: 'path' });
+    const names = await this.#requestPath(instancePath, path, (request) => this.api.folder(request));
+    const isNotFolder = names === null;
+    if (isNotFolder) throw new LabError('input/invalid', `${path} is not a folder.`, { field: 'path' });
     return names ?? null;
   }
 
@@ -90,43 +90,43 @@ export class IncusNodeFiles {
    * Calls `read` with the API path of an instance through which `path` is accessible: the node itself, or a temporary
    * reader instance if the path is in a volume of a stopped node.
    */
-  async #withReadableInstance<T>(id: string, path: string, read: (instance: string) => Promise<T>): Promise<T> {
-    const instance = await findInstance(this.api, id);
+  async #withReadableInstance<T>(nodeId: string, path: string, read: (instancePath: string) => Promise<T>): Promise<T> {
+    const instance = await findInstance(this.api, nodeId);
     if (instance === null) throw new LabError('engine/not-found', 'There is no such node.');
     const mounts = Object.values(instance.expanded_devices ?? {}).flatMap((device) => device['path'] ?? []);
     const isInVolume = [...mounts, ...getMachineVolumePaths(instance)].some((mountPoint) =>
       path.startsWith(`${mountPoint}/`),
     );
-    if (isInVolume && instance.status === 'Stopped') return this.#readInVolume(instance, isMachineId(id), read);
-    if (isMachineId(id) && instance.status !== 'Running') throw createMachineNotRunningError();
-    return read(getInstancePath(id));
+    if (isInVolume && instance.status === 'Stopped') return this.#readInVolume(instance, isMachineId(nodeId), read);
+    if (isMachineId(nodeId) && instance.status !== 'Running') throw createMachineNotRunningError();
+    return read(getInstancePath(nodeId));
   }
 
-  async #write(id: string, { path, content, mode }: NewFile): Promise<void> {
+  async #write(nodeId: string, { path, content, mode }: NewFile): Promise<void> {
     const send = async () => {
       // Remove the file first, because Incus keeps the mode of a file that it overwrites.
-      await this.#remove(id, path);
-      await this.#post(id, path, 'file', mode, Buffer.from(content));
+      await this.#remove(nodeId, path);
+      await this.#createEntry(nodeId, path, 'file', mode, Buffer.from(content));
     };
     try {
       await send();
     } catch (error) {
       if (!(error instanceof LabError) || isErrorWithCode(error, 'engine/unreachable')) throw error;
       // The folder may be missing, so create it and try again.
-      await this.#makeFolder(id, dirname(path));
+      await this.#makeFolder(nodeId, dirname(path));
       await send();
     }
   }
 
-  async #makeFolder(id: string, path: string): Promise<void> {
+  async #makeFolder(nodeId: string, path: string): Promise<void> {
     if (path === '/') return;
-    await this.#makeFolder(id, dirname(path));
-    await this.#post(id, path, 'directory', 0o755);
+    await this.#makeFolder(nodeId, dirname(path));
+    await this.#createEntry(nodeId, path, 'directory', 0o755);
   }
 
   /** Creates a file or a folder that is owned by root. */
-  async #post(
-    id: string,
+  async #createEntry(
+    nodeId: string,
     path: string,
     type: 'file' | 'directory',
     mode: number,
@@ -142,19 +142,19 @@ export class IncusNodeFiles {
     };
     await this.api.json({
       method: 'POST',
-      path: `${getInstancePath(id)}/files`,
+      path: `${getInstancePath(nodeId)}/files`,
       query: { path },
       purpose: 'write files into the node',
       upload: { content, headers },
     });
   }
 
-  async #remove(id: string, path: string): Promise<void> {
+  async #remove(nodeId: string, path: string): Promise<void> {
     const requestPurpose = 'write files into the node';
     await ignoreMissing(
       this.api.json({
         method: 'DELETE',
-        path: `${getInstancePath(id)}/files`,
+        path: `${getInstancePath(nodeId)}/files`,
         query: { path },
         purpose: requestPurpose,
       }),
@@ -168,23 +168,23 @@ export class IncusNodeFiles {
   }
 
   async #readEnd(instancePath: string, path: string, maxBytes: number): Promise<FileEnd | null> {
-    return (await this.#requestPath(instancePath, path, (call) => this.api.file(call, maxBytes))) ?? null;
+    return (await this.#requestPath(instancePath, path, (request) => this.api.file(request, maxBytes))) ?? null;
   }
 
   /** Requests a path from the file API. Returns undefined if the path does not exist. */
   async #requestPath<T>(
     instancePath: string,
     path: string,
-    send: (call: IncusApiRequest) => Promise<T>,
+    send: (request: IncusApiRequest) => Promise<T>,
   ): Promise<T | undefined> {
-    const call = {
+    const request = {
       method: 'GET',
       path: `${instancePath}/files`,
       query: { path },
       purpose: 'read a file of the node',
     } as const;
     try {
-      return await retryWhileBooting(this.api, () => send(call));
+      return await retryWhileBooting(this.api, () => send(request));
     } catch (error) {
       if (isErrorWithCode(error, 'engine/not-found') || /no such file|not exist/i.test(String(error))) return undefined;
       throw error;
@@ -198,13 +198,12 @@ export class IncusNodeFiles {
   async #readInVolume<T>(
     instance: InstanceResponse,
     isMachine: boolean,
-    read: (instance: string) => Promise<T>,
+    read: (instancePath: string) => Promise<T>,
   ): Promise<T> {
-    // `QUORATE_IDLE` keeps the reader from running the node's program, so minimal limits suffice.
     const { api } = this;
-    const tag = readInstanceRecord(instance)?.facts['image'] ?? '';
+    const imageTag = readInstanceRecord(instance)?.facts['image'] ?? '';
     // Throws if the cluster no longer has the node's image.
-    await this.images.find(tag, isMachine);
+    await this.images.find(imageTag, isMachine);
     const name = `reader-${randomBytes(6).toString('hex')}`;
     const readerPath = `/instances/${name}`;
     const requestPurpose = 'read a volume of the node';
@@ -221,10 +220,11 @@ export class IncusNodeFiles {
         profiles: [],
         ephemeral: true,
         devices: Object.fromEntries(disks),
+        // `QUORATE_IDLE` keeps the reader from running the node's program, so minimal limits suffice.
         config: isMachine
           ? buildMachineConfig(128, { QUORATE_IDLE: 'yes' }, getMachineVolumePaths(instance))
           : { 'environment.QUORATE_IDLE': 'yes', 'limits.memory': '64MiB', 'limits.processes': '20' },
-        source: { type: 'image', alias: getImageAlias(tag, isMachine) },
+        source: { type: 'image', alias: getImageAlias(imageTag, isMachine) },
       },
     });
     try {
@@ -237,13 +237,13 @@ export class IncusNodeFiles {
       return await read(readerPath);
     } finally {
       // The instance is ephemeral, so stopping it deletes it.
-      const stop = {
+      const stopRequest = {
         method: 'PUT',
         path: `${readerPath}/state`,
         body: { action: 'stop', force: true },
         purpose: requestPurpose,
       } as const;
-      await ignoreMissing(api.operation(stop));
+      await ignoreMissing(api.operation(stopRequest));
     }
   }
 }

@@ -25,7 +25,7 @@ import { checkQemuHealth } from './health.ts';
 export interface VmEngineOptions {
   readonly host: HostEnvironment;
   readonly accelerator: Accelerator;
-  /** The images of the local container engine. Its calls can fail while that engine is unresponsive. */
+  /** The images of the local container engine. Calls to them can fail while that engine is unresponsive. */
   readonly containers: EngineImages;
 }
 
@@ -39,28 +39,30 @@ export async function openVmEngine({ host, containers, ...options }: VmEngineOpt
   let { accelerator } = options;
   const folders = getVmFolders(host);
   const socketPath = await ensureOwner(folders);
-  // Lets the API clients restart the owner process, and read the timeout factor, which can change after the KVM test.
-  const service = {
+  // Lets the API clients restart the owner process, and read the current timeout factor.
+  const ownerService = {
     revive: () => ensureOwner(folders),
     get timeoutFactor() {
       return accelerator.timeoutFactor;
     },
   };
-  const dockerClient = createDockerEngine({ address: { socketPath }, kind: 'docker', service });
-  const api = new DockerApi({ socketPath }, service);
+  const dockerClient = createDockerEngine({ address: { socketPath }, kind: 'docker', service: ownerService });
+  const api = new DockerApi({ socketPath }, ownerService);
   const cli = await writeCliWrapper(folders);
   const commandLines = createDockerCommandLines(cli);
   const diskBuilds = new SharedWork<void>();
   /**
-   * Tests KVM if that has not been done. The test needs a kernel, so this first builds the boot kit (the kernel,
-   * modules and agent of all machines). The result determines the timeouts and the note shown to users.
+   * Tests whether KVM works, unless that is known already. The result determines the timeout factor and the note shown
+   * to users. The test boots a machine, so it first builds the boot kit (the kernel, modules and agent of all
+   * machines).
    */
   const testKvmOnce = async (signal: AbortSignal) => {
     if (accelerator.isUntried) accelerator = await findAccelerator(await ensureKit(folders, signal));
   };
   return {
     ...dockerClient,
-    // There is no faster method: archives travel through the same channel as a command's stdin.
+    // Declines, because machines have no faster way to copy large files: archives travel through the same channel as a
+    // command's stdin.
     copyLargeInto: () => Promise.resolve(false),
     get traits() {
       const { kind, timeoutFactor } = accelerator;
@@ -84,11 +86,14 @@ export async function openVmEngine({ host, containers, ...options }: VmEngineOpt
       pull: (tag, onLine, signal) => containers.pull(tag, onLine, signal),
       import: (source, signal) => containers.import(source, signal),
       build: (source, onLine, signal) => containers.build(source, onLine, signal),
-      list: async () => addMachineUsers(await containers.list(), await listImages(api)),
+      list: async () => addMachinesUsingImages(await containers.list(), await listImages(api)),
       remove: async (tag) => {
-        const users = (await listImages(api)).find((image) => image.tag === tag)?.usedBy ?? [];
-        if (users.length > 0)
-          throw new LabError('engine/conflict', `The image ${tag} is used by virtual machines: ${users.join(', ')}.`);
+        const machineNames = (await listImages(api)).find((image) => image.tag === tag)?.usedBy ?? [];
+        if (machineNames.length > 0)
+          throw new LabError(
+            'engine/conflict',
+            `The image ${tag} is used by virtual machines: ${machineNames.join(', ')}.`,
+          );
         await containers.remove(tag);
         await rm(getImageDiskFolder(folders, tag), { recursive: true, force: true });
       },
@@ -117,8 +122,8 @@ export async function openVmEngine({ host, containers, ...options }: VmEngineOpt
           const image = getSavedImageTag({ lab: spec.lab, name: snapshot }, spec.node);
           return dockerClient.nodes.create({ ...spec, image }, signal);
         }
-        const buildDisk = (_onLine: unknown, abort: AbortSignal) =>
-          ensureImageDisk(containers, folders, spec.image, abort);
+        const buildDisk = (_onLine: unknown, buildSignal: AbortSignal) =>
+          ensureImageDisk(containers, folders, spec.image, buildSignal);
         const ignoreProgress = () => undefined;
         // Nodes with the same image share one build of its disk.
         await diskBuilds.join(spec.image, buildDisk, ignoreProgress, signal);
@@ -132,12 +137,12 @@ export async function openVmEngine({ host, containers, ...options }: VmEngineOpt
       const resources = await dockerClient.list(lab);
       return {
         ...resources,
-        nodes: resources.nodes.map((node) => ({ ...node, timeoutFactor: service.timeoutFactor })),
+        nodes: resources.nodes.map((node) => ({ ...node, timeoutFactor: ownerService.timeoutFactor })),
       };
     },
     inspectNode: async (id) => {
       const node = await dockerClient.inspectNode(id);
-      return node === null ? null : { ...node, timeoutFactor: service.timeoutFactor };
+      return node === null ? null : { ...node, timeoutFactor: ownerService.timeoutFactor };
     },
     close: () => {
       dockerClient.close();
@@ -160,9 +165,12 @@ async function writeCliWrapper({ state }: VmFolders): Promise<string> {
 }
 
 /** Adds the virtual machines that use each image to the container engine's list of images. */
-function addMachineUsers(images: readonly FoundImage[], disks: readonly FoundImage[]): readonly FoundImage[] {
+function addMachinesUsingImages(
+  images: readonly FoundImage[],
+  imageDisks: readonly FoundImage[],
+): readonly FoundImage[] {
   return images.map(({ tag, usedBy }) => {
-    const machineNames = disks.find((disk) => disk.tag === tag)?.usedBy ?? [];
+    const machineNames = imageDisks.find((disk) => disk.tag === tag)?.usedBy ?? [];
     return { tag, usedBy: [...new Set([...usedBy, ...machineNames])].toSorted() };
   });
 }

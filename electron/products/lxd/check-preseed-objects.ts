@@ -25,9 +25,10 @@ function checkPool(preseed: PreseedText, index: number, { dialect, instances }: 
   const path = ['storage_pools', index] as const;
   const driver = preseed.value(...path, 'driver');
   if (driver === 'btrfs' && instances) return;
-  const keys = preseed.yaml.entries(preseed.yaml.find([...path, 'config'])).map(({ key }) => key);
+  const configKeys = preseed.yaml.entries(preseed.yaml.find([...path, 'config'])).map(({ key }) => key);
   if (driver !== 'dir') {
-    const removalHint = keys.length === 0 ? '' : `, and remove ${formatList(keys.map((key) => `\`${key}\``))}`;
+    const removalHint =
+      configKeys.length === 0 ? '' : `, and remove ${formatList(configKeys.map((key) => `\`${key}\``))}`;
     const instancesHint = driver === 'btrfs' ? ' Or turn on "Run instances" (`--set instances=true`).' : '';
     preseed.refuse(
       [...path, 'driver'],
@@ -36,10 +37,11 @@ function checkPool(preseed: PreseedText, index: number, { dialect, instances }: 
     );
     return;
   }
-  if (keys.includes('size'))
+  if (configKeys.includes('size'))
     preseed.refuse([...path, 'config', 'size'], 'Pools of the driver `dir` have no size.', 'Remove `size`.');
   const source = preseed.value(...path, 'config', 'source');
-  if (source !== '' && !source.startsWith(dialect.folder))
+  const hasSource = source !== '';
+  if (hasSource && !source.startsWith(dialect.folder))
     preseed.refuse([...path, 'config', 'source'], `The nodes have no folder ${source}.`, 'Remove `source`.');
 }
 

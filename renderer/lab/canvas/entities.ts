@@ -7,8 +7,7 @@ import { hasEntityFailed } from './failed.ts';
 const words = labWords.entities;
 
 /**
- * One object of the product (an instance, a storage pool and so on; an entity in code), as a chip: a small button on
- * the canvas.
+ * An entity (an object of the product, such as an instance or a storage pool) as a chip: a small button on the canvas.
  */
 export interface EntityChipModel {
   readonly key: string;
@@ -20,13 +19,13 @@ export interface EntityChipModel {
 }
 
 /**
- * The board: the panel below the nodes with all objects of a lab. No lines connect the objects to the nodes, so that
+ * The board: the panel below the nodes with all entities of a lab. No lines connect the entities to the nodes, so that
  * any number of them stays readable.
  */
 export interface EntityBoard {
-  /** The objects that only one node has, in one stack under each node. Empty unless the nodes are side by side. */
+  /** The entities that only one node has, in one stack under each node. Empty unless the nodes are side by side. */
   readonly stacks: readonly (readonly EntityChipModel[])[];
-  /** All other objects, in a tray below the stacks. Each chip names its nodes. */
+  /** All other entities, in a tray below the stacks. Each chip names its nodes. */
   readonly shared: readonly EntityChipModel[];
 }
 
@@ -42,22 +41,22 @@ export const chipSize = {
 
 /**
  * Returns the height that a layout reserves for the board, in world units: one value for nodes drawn as cards, and one
- * for nodes drawn as compact tiles. The height has few steps, so that a new object seldom moves a node. With many nodes
- * and objects, the larger height turns the nodes into tiles.
+ * for nodes drawn as tiles. Only a few heights occur, so that a new entity seldom moves a node. With many nodes and
+ * entities, the height below cards is so large that the layout chooses tiles.
  */
 export function getBoardReservedHeight(
-  objectCount: number,
+  entityCount: number,
   nodeCount: number,
 ): { readonly belowCards: number; readonly belowTiles: number } {
-  // Without objects, the space only holds a note.
-  if (objectCount === 0) return { belowCards: 56, belowTiles: 56 };
-  const isCrowded = nodeCount > 4 && objectCount > 16;
+  // Without entities, the space only holds a note.
+  if (entityCount === 0) return { belowCards: 56, belowTiles: 56 };
+  const isCrowded = nodeCount > 4 && entityCount > 16;
   return { belowCards: isCrowded ? 220 : 132, belowTiles: 104 };
 }
 
 /**
- * Indexes the objects by a key that is stable while they exist. The key includes a counter, because two nodes can have
- * different objects with the same name.
+ * Indexes the entities by a key that is stable while they exist. The key includes a counter, because two nodes can have
+ * different entities with the same name.
  */
 export function indexEntitiesByKey(entities: readonly EntityView[]): ReadonlyMap<string, EntityView> {
   const getId = ({ kind, name }: EntityView) => JSON.stringify([kind, name]);
@@ -72,29 +71,32 @@ export function indexEntitiesByKey(entities: readonly EntityView[]): ReadonlyMap
 }
 
 /**
- * Arranges the objects on a board. Failed objects come first and pending ones next, because the user has to act on
- * them. Objects on several nodes follow, because there are fewer of them.
- * @param isAligned whether the nodes are side by side in this order, so that each can have its own objects under it
+ * Arranges the entities on a board. Failed entities come first and pending ones next, because the user has to act on
+ * them. Entities on several nodes follow, because there are fewer of them.
+ * @param areNodesSideBySide whether the nodes form one row in this order, so that each can have a stack under it
  */
 export function buildEntityBoard(
   entities: readonly EntityView[],
   nodes: readonly string[],
-  isAligned: boolean,
+  areNodesSideBySide: boolean,
 ): EntityBoard {
-  // If one object of a kind is on several nodes or pending, all of this kind are shared, so that they look the same.
-  const sharedKinds = new Set(entities.filter(({ on, pending }) => on.length > 1 || pending).map(({ kind }) => kind));
-  const stacks = (isAligned ? nodes : []).map((): EntityChipModel[] => []);
-  const shared: EntityChipModel[] = [];
+  // If one entity of a kind is on several nodes or pending, all of this kind go into the tray, so that they look the
+  // same.
+  const trayKinds = new Set(
+    entities.filter(({ on: placements, pending }) => placements.length > 1 || pending).map(({ kind }) => kind),
+  );
+  const stacks = (areNodesSideBySide ? nodes : []).map((): EntityChipModel[] => []);
+  const trayChips: EntityChipModel[] = [];
   const sorted = [...indexEntitiesByKey(entities)].toSorted(([, a], [, b]) => getSortRank(a) - getSortRank(b));
   for (const [key, entity] of sorted) {
-    // `on` lists the nodes that have the object, each with the object's state there.
-    const { name, kind, on, pending } = entity;
+    const { name, kind, on: placements, pending } = entity;
+    const [placement] = placements;
     const chip = { key, name, pending, failed: hasEntityFailed(entity) };
-    const stack = sharedKinds.has(kind) ? undefined : stacks[nodes.indexOf(on[0]?.node ?? '')];
-    if (stack === undefined) shared.push({ ...chip, detail: describeEntity(entity, nodes.length) });
-    else stack.push({ ...chip, detail: on[0]?.state ?? entity.state ?? kind });
+    const stack = trayKinds.has(kind) ? undefined : stacks[nodes.indexOf(placement?.node ?? '')];
+    if (stack === undefined) trayChips.push({ ...chip, detail: describeEntity(entity, nodes.length) });
+    else stack.push({ ...chip, detail: placement?.state ?? entity.state ?? kind });
   }
-  return { stacks, shared };
+  return { stacks, shared: trayChips };
 }
 
 function getSortRank(entity: EntityView): number {
@@ -116,14 +118,14 @@ export function getBoardHeight(
   return (Math.max(0, ...stackRows) + trayRows) * rowHeight + trayPadding + 2 * gap + captionHeight;
 }
 
-/** Summarises objects by kind, e.g. `3 instances, 1 storage volume`. */
+/** Summarises entities by kind, e.g. `3 instances, 1 storage volume`. */
 export function formatEntityCounts(entities: readonly EntityView[]): string {
   const kinds = [...new Set(entities.map(({ kind }) => kind))];
   return kinds.map((kind) => formatCountWithNoun(entities.filter((one) => one.kind === kind).length, kind)).join(', ');
 }
 
 /**
- * Describes an object, e.g. `storage pool · Created · all 3 nodes`. If its state differs between nodes, each node is
+ * Describes an entity, e.g. `storage pool · Created · all 3 nodes`. If its state differs between nodes, each node is
  * listed with its state.
  */
 export function describeEntity(entity: EntityView, nodeCount: number): string {

@@ -16,9 +16,9 @@ export interface BusDrop {
 export interface NetworkBus {
   /** The SVG path: a line above each row. Several rows are connected by a trunk at the left. */
   readonly path: string;
-  /** The left end of the top line, above which the network's name is drawn. */
+  /** Where the label of the top bus is drawn: above the left end of its first line. */
   readonly start: WorldPoint;
-  /** Where a label that concerns two networks is drawn: on the top line, to the right of the first node's drops. */
+  /** Where the label of a lower bus is drawn, in the gap between the buses: to the right of the first node's drops. */
   readonly between: WorldPoint;
   /** Empty if nodes are drawn as tiles or cells. */
   readonly drops: readonly BusDrop[];

@@ -22,6 +22,7 @@
   const isDockShown = $derived(lab.sizes.dockShown);
   const openShellCount = $derived([...dock.sessions.values()].filter(({ state }) => state === 'open').length);
   const isSplit = $derived(dock.tabs.right !== null);
+  const isLeftTabShell = $derived(dock.sessions.has(dock.tabs.left));
   const runningNodes = $derived(
     lab.liveView?.nodes.filter((node) => node.state === 'running').map((node) => node.name) ?? [],
   );
@@ -46,7 +47,7 @@
     small
     icon={Search}
     name={words.search}
-    disabled={!dock.sessions.has(dock.tabs.left)}
+    disabled={!isLeftTabShell}
     onclick={() => (dock.searchedShellKey = dock.tabs.left)}
   />
   <Button

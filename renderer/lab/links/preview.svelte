@@ -16,9 +16,9 @@
     command: string;
     input: CallInput<'links.preview'>;
     /** The error message of the change itself, so that the preview does not repeat it. */
-    failure: string | undefined;
+    submitErrorMessage: string | undefined;
   }
-  let { command, input, failure }: Props = $props();
+  let { command, input, submitErrorMessage }: Props = $props();
 
   const lab = getLab();
   const words = labWords.links;
@@ -33,19 +33,19 @@
   const preview = trackLatestResponse(() =>
     requestKey === '' ? null : untrack(() => lab.client.call('links.preview', input)),
   );
-  const lines = $derived(preview.value?.lines);
+  const engineCommands = $derived(preview.value?.lines);
 </script>
 
 <TypedCommand lines={[command]} />
 {#if preview.error === null}
   <details class="t12">
     <summary class="sub">{words.engine}</summary>
-    {#if lines === undefined}<p class="dim">{words.asking}</p>
-    {:else if lines.length === 0}<p class="dim">{words.noChange}</p>
-    {:else}<TypedCommand {lines} />{/if}
+    {#if engineCommands === undefined}<p class="dim">{words.asking}</p>
+    {:else if engineCommands.length === 0}<p class="dim">{words.noChange}</p>
+    {:else}<TypedCommand lines={engineCommands} />{/if}
   </details>
   {#if preview.value?.buildsImage}<p class="sub t12">{words.willBuild}</p>{/if}
-{:else if preview.error.message !== failure}<Failure error={preview.error} />{/if}
+{:else if preview.error.message !== submitErrorMessage}<Failure error={preview.error} />{/if}
 
 <style>
   summary {

@@ -9,16 +9,16 @@
    * risk, failed or lost.
    */
   interface Props {
-    view: RecorderWindow;
+    timeWindow: RecorderWindow;
     /**
      * The writes of one side of a partition, or all writes if there is no partition. A span is a period in which all
      * writes had the same outcome.
      */
     spans: readonly WriteSpan[];
-    /** The periods to shade, in which this lane stood for one side of a partition. */
-    asSide: readonly TimeRange[];
+    /** The periods to shade, in which this lane shows only one side of a partition. */
+    partitionPeriods: readonly TimeRange[];
   }
-  let { view, spans, asSide }: Props = $props();
+  let { timeWindow, spans, partitionPeriods }: Props = $props();
 
   /**
    * The minimum spacing of two ticks, in pixels and in milliseconds. Closer ticks would suggest more writes than were
@@ -26,31 +26,37 @@
    */
   const minSpacing = { pixels: 10, ms: 200 } as const;
   /** The SVG path of each tick, relative to its centre: a vertical line, a circle, a cross and a square. */
-  const shapes: Readonly<Record<WriteSpan['kind'], string>> = {
+  const tickPaths: Readonly<Record<WriteSpan['kind'], string>> = {
     acknowledged: 'm0-4v8',
     'at-risk': 'm-2.5 0a2.5 2.5 0 1 0 5 0a2.5 2.5 0 1 0-5 0',
     failed: 'm-2.5-2.5l5 5m0-5l-5 5',
     lost: 'm-2.5-2.5h5v5h-5z',
   };
   /** One SVG path for each kind of tick. The lane is divided into equal slots, each of which has at most one tick. */
-  const paths = $derived.by(() => {
-    const slotCount = Math.max(1, Math.floor(Math.min(view.width / minSpacing.pixels, view.spanMs / minSpacing.ms)));
-    const ticks = assignWriteTicks(spans, view, slotCount);
-    const getSlotCentre = (slot: number) => Math.round(((slot + 0.5) / slotCount) * view.width);
+  const pathsByKind = $derived.by(() => {
+    const slotCount = Math.max(
+      1,
+      Math.floor(Math.min(timeWindow.width / minSpacing.pixels, timeWindow.spanMs / minSpacing.ms)),
+    );
+    const ticks = assignWriteTicks(spans, timeWindow, slotCount);
+    const getSlotCentre = (slot: number) => Math.round(((slot + 0.5) / slotCount) * timeWindow.width);
     return tickKinds.map((kind) => ({
       kind,
-      d: ticks.map((tick, slot) => (tick === kind ? `M${String(getSlotCentre(slot))} 11${shapes[kind]}` : '')).join(''),
+      d: ticks
+        .map((tick, slot) => (tick === kind ? `M${String(getSlotCentre(slot))} 11${tickPaths[kind]}` : ''))
+        .join(''),
     }));
   });
-  const toPixel = (at: number) => Math.round(Math.min(1, Math.max(0, view.toFraction(at))) * view.width);
+  const toPixel = (time: number) =>
+    Math.round(Math.min(1, Math.max(0, timeWindow.toFraction(time))) * timeWindow.width);
 </script>
 
 <div class="track" title={writingWords.laneTip}>
   <svg aria-hidden="true">
-    {#each asSide as { from, to }, index (index)}
+    {#each partitionPeriods as { from, to }, index (index)}
       <rect x={toPixel(from)} y="2" width={toPixel(to) - toPixel(from)} height="18" />
     {/each}
-    {#each paths as { kind, d } (kind)}{#if d !== ''}<path data-writes={kind} {d} />{/if}{/each}
+    {#each pathsByKind as { kind, d } (kind)}{#if d !== ''}<path data-writes={kind} {d} />{/if}{/each}
   </svg>
 </div>
 

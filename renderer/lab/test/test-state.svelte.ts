@@ -17,7 +17,6 @@ export interface TestPreset {
   readonly kind: (typeof testKinds)[number];
   /** The fault of a drill. */
   readonly fault?: DrillFault;
-  /** The name of an experiment that ships with Quorate. */
   readonly shipped?: string;
   /** The seed of an experiment with random faults. */
   readonly seed?: number;
@@ -33,7 +32,8 @@ export function getPresetForResult(result: ResultEntry): TestPreset {
   if (result.kind !== 'experiment') return { kind: 'proof' };
   if (result.figures === null) return { kind: 'experiment' };
   const { name, seed } = result.figures;
-  return { kind: 'experiment', ...(seed == null ? { shipped: name } : { seed }) };
+  const isRandom = seed != null;
+  return { kind: 'experiment', ...(isRandom ? { seed } : { shipped: name }) };
 }
 
 /** The state of a lab's Test sheet, the dialog that starts drills, proofs and experiments. */
@@ -53,7 +53,8 @@ export class TestState {
 
   /** Why no test can be started at present, or null if one can. */
   get obstacle(): string | null {
-    return this.lab.liveView?.runId === null ? null : words.busy;
+    const isLabIdle = this.lab.liveView?.runId === null;
+    return isLabIdle ? null : words.busy;
   }
 
   /** Opens the sheet. A test acts on the present, so the screen returns to the live view. */
@@ -67,8 +68,8 @@ export class TestState {
   };
 
   /** Waits until a test has started, and shows its run beside the canvas. @throws if the backend refuses to start it */
-  follow(kind: RunKind, started: Promise<{ readonly runId: string }>): Promise<void> {
-    return showTrial(this.shell, this.lab, kind, started);
+  follow(kind: RunKind, startRequest: Promise<{ readonly runId: string }>): Promise<void> {
+    return showTrial(this.shell, this.lab, kind, startRequest);
   }
 
   /** Returns the command palette's entries for tests. */

@@ -7,16 +7,16 @@ const { result: words, givenUp } = pageWords.challenge;
 
 /** Formats a finished challenge for the Results page. */
 export const challengeText: ResultKindFormatter<StoredChallenge> = {
-  getOutcome: ({ outcome, hints, hasErased }) => {
-    if (outcome === 'solved') return { mark: 'ok', title: words.solved(hints) };
-    if (hasErased) return { mark: 'danger', title: words.erased };
+  getOutcome: ({ outcome, hints: hintCount, hasErased: hasErasedData }) => {
+    if (outcome === 'solved') return { mark: 'ok', title: words.solved(hintCount) };
+    if (hasErasedData) return { mark: 'danger', title: words.erased };
     return { mark: null, title: outcome === 'left' ? words.left : givenUp };
   },
   getSubject: ({ recipe, level, seed }) => words.subject(recipe, level, seed),
-  getLead: ({ report }) => `${pageWords.challenge.reported}: ${report}`,
-  listFigures: ({ at, until, hints, checks }) => [
-    { name: words.time, value: formatObservedDuration(until - at) },
-    { name: words.hints, value: String(hints) },
-    { name: words.checks, value: String(checks) },
+  getLead: ({ report: symptom }) => `${pageWords.challenge.reported}: ${symptom}`,
+  listFigures: ({ at: startedAt, until: endedAt, hints: hintCount, checks: checkCount }) => [
+    { name: words.time, value: formatObservedDuration(endedAt - startedAt) },
+    { name: words.hints, value: String(hintCount) },
+    { name: words.checks, value: String(checkCount) },
   ],
 };

@@ -9,13 +9,13 @@ import { sanitiseInput } from '../../../../shared/text/printable.ts';
 /** The folder of the template for new recipes. It is a working recipe named `example`. */
 export const recipeTemplateFolder = join(packageRoot, 'resources', 'recipe-template');
 
-const files = ['recipe.yaml', 'Dockerfile'] as const;
+const templateFiles = ['recipe.yaml', 'Dockerfile'] as const;
 
 /**
  * The name of the JSON Schema file in a new recipe. The file is copied into the folder, so that editors find it on
  * other machines too. It is hidden, because hidden files do not count as part of a recipe.
  */
-const schemaFile = '.recipe.schema.json';
+const schemaFileName = '.recipe.schema.json';
 
 /** The recipe folder that `writeNewRecipe` has created. */
 export interface NewRecipe {
@@ -28,16 +28,16 @@ export interface NewRecipe {
 /**
  * Writes a small working recipe into a folder. The last part of the path becomes the recipe's name. The folder may
  * exist, but must not contain the files of a recipe.
- * @param reserved the names of Quorate's own recipes
+ * @param reservedNames the names of Quorate's own recipes
  * @throws LabError 'input/invalid'
  */
-export async function writeNewRecipe(path: string, reserved: readonly string[]): Promise<NewRecipe> {
+export async function writeNewRecipe(path: string, reservedNames: readonly string[]): Promise<NewRecipe> {
   const folder = resolve(path);
   const name = basename(folder);
-  requireValidName(name, reserved);
+  requireValidName(name, reservedNames);
   const readTemplate = async (file: string) =>
     normaliseLineEnds(await readFile(join(recipeTemplateFolder, file), 'utf8'));
-  const schemaComment = `# yaml-language-server: $schema=./${schemaFile}\n`;
+  const schemaComment = `# yaml-language-server: $schema=./${schemaFileName}\n`;
   const texts = {
     'recipe.yaml':
       schemaComment + (await readTemplate('recipe.yaml')).replace(/^name: example$/m, `name: ${quoteIfNeeded(name)}`),
@@ -45,14 +45,17 @@ export async function writeNewRecipe(path: string, reserved: readonly string[]):
   };
   try {
     await mkdir(folder, { recursive: true });
-    const existing = await readdir(folder);
+    const existingNames = await readdir(folder);
     // Matches `recipe.yaml`, `recipe.yml` and `Dockerfile`, in any case.
-    const conflicting = existing.find((one) => /^(?:recipe\.ya?ml|dockerfile)$/i.test(one));
-    if (conflicting !== undefined)
-      throw invalidNameError(`${join(path, conflicting)} exists already. Nothing was written.`, 'Choose another name.');
-    for (const file of files) await writeFile(join(folder, file), texts[file], { flag: 'wx' });
-    if (!existing.includes(schemaFile))
-      await writeFile(join(folder, schemaFile), await readFile(join(packageRoot, 'resources/recipe.schema.json')), {
+    const conflictingName = existingNames.find((one) => /^(?:recipe\.ya?ml|dockerfile)$/i.test(one));
+    if (conflictingName !== undefined)
+      throw invalidNameError(
+        `${join(path, conflictingName)} exists already. Nothing was written.`,
+        'Choose another name.',
+      );
+    for (const file of templateFiles) await writeFile(join(folder, file), texts[file], { flag: 'wx' });
+    if (!existingNames.includes(schemaFileName))
+      await writeFile(join(folder, schemaFileName), await readFile(join(packageRoot, 'resources/recipe.schema.json')), {
         flag: 'wx',
       });
   } catch (error) {
@@ -63,7 +66,7 @@ export async function writeNewRecipe(path: string, reserved: readonly string[]):
       'Choose another name or place.',
     );
   }
-  return { name, folder, files };
+  return { name, folder, files: templateFiles };
 }
 
 const errnoReasons: Readonly<Record<string, string>> = {
@@ -79,10 +82,11 @@ const invalidNameError = (message: string, fix: string) =>
 const quoteIfNeeded = (name: string) => (['null', 'true', 'false'].includes(name) ? `'${name}'` : name);
 
 /** Refuses a reserved or malformed name, and suggests a valid one. */
-function requireValidName(name: string, reserved: readonly string[]): void {
-  if (reserved.includes(name)) throw invalidNameError(`Quorate has a recipe "${name}" itself.`, `Use my-${name}`);
+function requireValidName(name: string, reservedNames: readonly string[]): void {
+  if (reservedNames.includes(name)) throw invalidNameError(`Quorate has a recipe "${name}" itself.`, `Use my-${name}`);
   if (namePattern.test(name)) return;
   const suggestion = name.toLowerCase().replaceAll(/[^a-z0-9]+/g, '-');
-  const fix = namePattern.test(suggestion) && !reserved.includes(suggestion) ? `Use ${suggestion}` : `Use ${nameRule}.`;
+  const fix =
+    namePattern.test(suggestion) && !reservedNames.includes(suggestion) ? `Use ${suggestion}` : `Use ${nameRule}.`;
   throw invalidNameError(`"${sanitiseInput(name)}" is not a valid name of a recipe.`, fix);
 }

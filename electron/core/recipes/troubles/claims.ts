@@ -8,8 +8,7 @@ import type { TroubleClaim, NodeSelector } from './trouble.ts';
 
 /**
  * Claims that the headline contains a pattern (see `shared/text/matches.ts`). A claim is an assertion that a trouble
- * makes about what Quorate shows. Its `holds` gets the lab's view, and a function that resolves a selector such as
- * `leader` to node names.
+ * makes about what Quorate shows.
  */
 export const headlineHas = (pattern: string): TroubleClaim => ({
   text: `the headline has "${pattern}"`,
@@ -36,27 +35,31 @@ export const replicasInSync = (count: number): TroubleClaim => ({
 
 /**
  * Claims that the lab has these warnings and no others.
- * @param symptoms further warnings that may come and go, provided that they advise healing the links
+ * @param toleratedCodes further warnings that may come and go, provided that they advise healing the links
  */
-export const onlyWarnings = (codes: readonly WarningCode[], symptoms: readonly WarningCode[] = []): TroubleClaim => ({
-  text: `the warnings are ${formatList(codes) || 'gone'}`,
+export const onlyWarnings = (
+  requiredCodes: readonly WarningCode[],
+  toleratedCodes: readonly WarningCode[] = [],
+): TroubleClaim => ({
+  text: `the warnings are ${formatList(requiredCodes) || 'gone'}`,
   holds: ({ warnings }) =>
-    codes.every((code) => warnings.some((warning) => warning.code === code)) &&
+    requiredCodes.every((code) => warnings.some((warning) => warning.code === code)) &&
     warnings.every(
-      ({ code, remedies }) => codes.includes(code) || (symptoms.includes(code) && remedies?.[0]?.do === 'heal'),
+      ({ code, remedies }) =>
+        requiredCodes.includes(code) || (toleratedCodes.includes(code) && remedies?.[0]?.do === 'heal'),
     ),
 });
 
 /** Claims that no warning blames a server, apart from the allowed ones. */
-export const noServerWarning = (allowed: readonly WarningCode[]): TroubleClaim => ({
+export const noServerWarning = (allowedCodes: readonly WarningCode[]): TroubleClaim => ({
   text: 'no warning blames a server',
   holds: ({ warnings }) =>
     warnings.every(
-      ({ code, database }) => database === undefined || !code.startsWith('replica/') || allowed.includes(code),
+      ({ code, database }) => database === undefined || !code.startsWith('replica/') || allowedCodes.includes(code),
     ),
 });
 
-const specificCauses: readonly WarningCode[] = [
+const specificCauseCodes: readonly WarningCode[] = [
   'replica/cannot-write',
   'replica/damaged',
   'replica/leftover',
@@ -68,9 +71,10 @@ const specificCauses: readonly WarningCode[] = [
 ];
 
 /** Claims that no warning names a specific cause, such as a damaged file, apart from the allowed ones. */
-export const noOtherCause = (allowed: readonly WarningCode[]): TroubleClaim => ({
+export const noOtherCause = (allowedCodes: readonly WarningCode[]): TroubleClaim => ({
   text: 'no warning names another cause',
-  holds: ({ warnings }) => warnings.every(({ code }) => !specificCauses.includes(code) || allowed.includes(code)),
+  holds: ({ warnings }) =>
+    warnings.every(({ code }) => !specificCauseCodes.includes(code) || allowedCodes.includes(code)),
 });
 
 /** Claims that no restart is offered while a link has a fault, which a restart would not repair. */
@@ -82,13 +86,13 @@ export const noRestartForLinks: TroubleClaim = {
 };
 
 /**
- * Claims that the warning with this message is about the given node, and gives its advice as text without a button,
+ * Claims that the warning with this message is about the selected node, and gives its advice as text without a button,
  * since only the user can carry it out.
  */
-export const advisesWithoutButton = (on: NodeSelector, message: string, advice: string): TroubleClaim => ({
+export const advisesWithoutButton = (selector: NodeSelector, message: string, advice: string): TroubleClaim => ({
   text: `the advice is "${advice}", without a button`,
   holds: ({ warnings }, selectNodes) => {
     const { node = '', fix = '', remedies } = warnings.find((one) => containsPattern(one.message, message)) ?? {};
-    return selectNodes(on).includes(node) && containsPattern(fix, advice) && remedies === undefined;
+    return selectNodes(selector).includes(node) && containsPattern(fix, advice) && remedies === undefined;
   },
 });

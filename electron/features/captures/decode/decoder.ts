@@ -27,22 +27,22 @@ export function resolveFrameEndpoints(
   return { from: nodeAt(from) ?? nodeAt(fromMac) ?? from, to: nodeAt(to) ?? nodeAt(toMac) ?? to };
 }
 
-interface Content {
+interface DecodedPayload {
   readonly text: string;
   readonly encrypted?: boolean;
   readonly messages?: readonly CapturedMessage[];
 }
 
 /**
- * Decodes the packets of one capture into rows of the packet list, protocol messages, and conversations: the traffic
- * totals of one sender, receiver and service. A known port is a port that the lab's recipe declares, with a service
- * name and possibly a parser. Packets must be pushed in order.
+ * Decodes the packets of one capture into rows of the packet list, protocol messages, and conversations. A conversation
+ * is the traffic total of one sender, receiver and service. A known port is a port that the lab's recipe declares, with
+ * a service name and possibly a parser. Packets must be pushed in order.
  */
 export class PacketDecoder {
   /** The TCP flows (a flow is one direction of a connection), least recently used first. */
   readonly #flows = new Map<string, TcpFlow>();
   readonly #conversations = new Map<string, CaptureConversation>();
-  #count = 0;
+  #packetCount = 0;
 
   constructor(private readonly lab: CaptureLabFacts) {}
 
@@ -56,13 +56,13 @@ export class PacketDecoder {
     const headers = parseFrameHeaders(frame.bytes);
     const knownPort = this.#findKnownPort(headers);
     const packet = {
-      number: ++this.#count,
+      number: ++this.#packetCount,
       micros: frame.micros,
       network: frame.network,
       ...resolveFrameEndpoints(headers, this.lab.nodeAt),
       service: knownPort?.name ?? describeProtocol(headers),
     };
-    const content: Content =
+    const content: DecodedPayload =
       headers.type === 'TCP'
         ? this.#readTcp(headers, knownPort, { ...packet, ports: [headers.fromPort, headers.toPort] })
         : { text: headers.type === 'UDP' ? describeUdpPayload(headers.payload, knownPort) : headers.text };
@@ -81,15 +81,16 @@ export class PacketDecoder {
   /**
    * Feeds a segment to its flow and its acknowledgement to the opposite flow. Returns the row's text and new messages.
    */
-  #readTcp(tcp: FrameHeaders & TcpSegment, knownPort: KnownPort | undefined, origin: MessageOrigin): Content {
-    const [from, to] = [`${tcp.from} ${tcp.fromPort}`, `${tcp.to} ${tcp.toPort}`];
-    const flow = this.#getFlow(`${from} ${to}`, tcp, knownPort);
+  #readTcp(tcp: FrameHeaders & TcpSegment, knownPort: KnownPort | undefined, origin: MessageOrigin): DecodedPayload {
+    const senderSocket = `${tcp.from} ${tcp.fromPort}`;
+    const receiverSocket = `${tcp.to} ${tcp.toPort}`;
+    const flow = this.#getFlow(`${senderSocket} ${receiverSocket}`, tcp, knownPort);
     // An acknowledgement can release messages of the opposite direction that waited behind a gap in its stream.
-    const oppositeFlow = this.#flows.get(`${to} ${from}`);
+    const oppositeFlow = this.#flows.get(`${receiverSocket} ${senderSocket}`);
     const releasedMessages = tcp.ack === null ? [] : (oppositeFlow?.acknowledge(tcp.ack, origin.micros) ?? []);
     const { isRepeat: isRetransmission, messages } = flow.send(tcp, origin);
     // A segment that fills a gap also completes the messages of other packets. The row only shows its own.
-    const packetMessages = messages.filter((seen) => seen.origin === origin).map(({ message }) => message);
+    const packetMessages = messages.filter((captured) => captured.origin === origin).map(({ message }) => message);
     const payloadText =
       packetMessages.length > 0
         ? formatMessages(packetMessages)
@@ -107,7 +108,8 @@ export class PacketDecoder {
     // Move the flow to the end of the map, and evict the least recently used flow if there are too many.
     this.#flows.delete(key);
     this.#flows.set(key, flow);
-    if (this.#flows.size > limits.flows) this.#flows.delete(this.#flows.keys().next().value ?? '');
+    const [oldestKey = ''] = this.#flows.keys();
+    if (this.#flows.size > limits.flows) this.#flows.delete(oldestKey);
     return flow;
   }
 
@@ -134,8 +136,8 @@ function describeProtocol(headers: FrameHeaders): string {
   return headers.type === 'other' ? headers.protocol : `${headers.type} ${Math.min(headers.fromPort, headers.toPort)}`;
 }
 
-function formatPayloadSize({ length }: Buffer, kind: string | null): string {
-  return `${kind === null ? '' : `${kind}, `}${length} ${length === 1 ? 'byte' : 'bytes'}`;
+function formatPayloadSize({ length }: Buffer, prefix: string | null): string {
+  return `${prefix === null ? '' : `${prefix}, `}${length} ${length === 1 ? 'byte' : 'bytes'}`;
 }
 
 function formatMessages(messages: readonly ProtocolMessage[]): string {

@@ -6,14 +6,10 @@ import { catchFailureMessage, type Cancellable } from '../condition-waiter.ts';
 import type { TrialClients } from './trial-clients.ts';
 import type { SeriesWriter } from './writer.ts';
 
-/**
- * How long to wait.
- * - `request`: until any server accepts a request.
- * - `replicated`: until all servers have the last mark.
- * - `removed`: until no server has any row of this trial.
- * - `growthCheck`: between two reads that show whether another trial still adds rows.
- */
-const timeoutsMs = { request: 20_000, replicated: 10_000, removed: 90_000, growthCheck: 500 } as const;
+const timeoutsMs = { request: 20_000, replicated: 10_000, removed: 90_000, singleAttempt: 0 } as const;
+
+/** The time between two reads that show whether another trial still adds rows. */
+const growthCheckIntervalMs = 500;
 
 /** A client through which requests can be sent to a server. */
 export interface QueryableServer {
@@ -30,10 +26,10 @@ export type RowReadResult = { readonly found: RowsBySeries; readonly node: strin
 
 /**
  * Manages the rows that a trial's test clients write to the lab's database: it prepares them, reads them back and
- * removes them.
- * Each client writes one series of numbered rows, whose name begins with the trial's id. A series also has a mark, a
- * row that must exist before a server accepts the series' writes. There are two kinds of client: writers follow the
- * leader, and node clients are pinned to the server on their node.
+ * removes them. Each client writes one series of numbered rows, whose name begins with the trial's id. A series also
+ * has a mark, a row that must exist before a server accepts the series' writes. The probe series has only a mark, which
+ * is written to test whether a server accepts writes. There are two kinds of client: writers follow the leader, and
+ * node clients are pinned to the server on their node.
  */
 export class TrialRows {
   constructor(private readonly clients: TrialClients) {}
@@ -48,8 +44,7 @@ export class TrialRows {
   }
 
   /**
-   * All series to remove. The probe series has no writes: writing its mark only tests whether a server accepts writes.
-   * The trial's id (`parts.id`) is included because it is the name of the probe series in earlier releases.
+   * All series to remove. The trial's id is included because earlier releases used it as the name of the probe series.
    */
   get #seriesToRemove(): readonly string[] {
     return [...new Set([this.clients.parts.id, this.clients.probeSeries, ...this.clients.series])];
@@ -65,7 +60,7 @@ export class TrialRows {
     const rowsBefore = await this.#readOtherTrialsRows(task);
     // If another trial's number of rows still grows, that trial is running. Otherwise its rows are leftovers.
     if (rowsBefore.size > 0) {
-      await new Promise((resolve) => setTimeout(resolve, timeoutsMs.growthCheck));
+      await new Promise((resolve) => setTimeout(resolve, growthCheckIntervalMs));
       const rowsAfter = await this.#readOtherTrialsRows(task);
       const hasGrown = [...rowsAfter].some(([series, rows]) => rows.size > (rowsBefore.get(series)?.size ?? 0));
       if (hasGrown) throw this.#createBusyError();
@@ -115,7 +110,9 @@ export class TrialRows {
     servers = this.#servers,
     timeoutMs: number = timeoutsMs.request,
   ): Promise<RowReadResult> {
-    const reading = this.clients.finish(task).then(() => this.#queryAnyServer(task, this.#listAll, servers, timeoutMs));
+    const reading = this.clients
+      .finish(task)
+      .then(() => this.#queryAnyServer(task, this.#listRowsIfWritable, servers, timeoutMs));
     const failure = await catchFailureMessage(reading);
     if (failure !== null) return { why: failure };
     const { node, value: rows } = await reading;
@@ -171,12 +168,12 @@ export class TrialRows {
 
   /** Removes the rows through a writer's connections. Returns the reason why some may remain, or null. */
   async #removeThroughWriter(task: Cancellable, writer: SeriesWriter): Promise<string | null> {
-    // If the writer has written no mark, there are no rows, so a failure does not matter. Try once anyway (a timeout of
-    // 0): writing a mark can take several statements, and those before the refused one may have taken effect.
+    // Without a mark there are no rows, so a failure does not matter. Try once anyway, because a failed attempt to
+    // write a mark can leave parts of it behind.
     const hasRows = writer.marked.size > 0;
     const cleanUp = (connection: TestConnection) => connection.cleanUp(this.#seriesToRemove);
     const failure = await catchFailureMessage(
-      this.#queryAnyServer(task, cleanUp, [writer], hasRows ? timeoutsMs.request : 0),
+      this.#queryAnyServer(task, cleanUp, [writer], hasRows ? timeoutsMs.request : timeoutsMs.singleAttempt),
     );
     return hasRows ? failure : null;
   }
@@ -186,16 +183,13 @@ export class TrialRows {
    * or keys with the same prefix.
    */
   async #readOtherTrialsRows(task: Cancellable): Promise<RowsBySeries> {
-    const { value: allRows } = await this.#queryAnyServer(task, this.#listAll);
-    const isOfOtherTrial = (series: string) => {
-      const isWrittenByQuorate = isOwnSeries(series);
-      return isWrittenByQuorate && getSeriesOwner(series) !== this.clients.parts.id;
-    };
+    const { value: allRows } = await this.#queryAnyServer(task, this.#listRowsIfWritable);
+    const isOfOtherTrial = (series: string) => isOwnSeries(series) && getSeriesOwner(series) !== this.clients.parts.id;
     return new Map([...allRows].filter(([series]) => isOfOtherTrial(series)));
   }
 
   /** Lists all rows. It writes the probe's mark first, so it fails on a server that accepts no writes. */
-  readonly #listAll = async (connection: TestConnection) => {
+  readonly #listRowsIfWritable = async (connection: TestConnection) => {
     await connection.mark(this.clients.probeSeries);
     return connection.list();
   };

@@ -10,72 +10,73 @@ import { isSqlLanguage, findSqlClient } from './commands/sql.ts';
 const emptyFenceInfo = { language: '', on: null, save: null, fails: false, volatile: false } as const;
 
 /**
- * Whether an action in `{{…}}` runs its code, e.g. `exec` or `execute T1`. This is the syntax of the tutorial platform
- * Killercoda, which puts the action after inline code or after a closing fence.
+ * Whether an annotation in `{{…}}` runs its code, e.g. `exec` or `execute T1`. This is the syntax of the tutorial
+ * platform Killercoda, which puts the annotation after inline code or after a closing fence.
  */
-export const isExecAction = (action: string | undefined): boolean => /^exec(?:ute)?\b/.test(action ?? '');
+export const isExecAction = (annotation: string | undefined): boolean => /^exec(?:ute)?\b/.test(annotation ?? '');
 
 /**
  * Converts a Markdown code block of a walkthrough to commands, or to a sample that is only shown. The first case that
  * applies decides:
  * 1. The fence names a node after its language, e.g. `bash node-1 save=token`, and runs there. With `quorate` instead
  *    of a node, it is one of Quorate's own commands.
- * 2. It has an `exec` action or an option of a command, and runs on the front matter's default node.
+ * 2. It has an `exec` annotation or a command option such as `save`, and runs on the front matter's default node.
  * 3. It looks like a command, and runs on the default node if there is one.
  * 4. It is a sample.
  */
 export function parseCodeFence(fence: Code, context: ParseContext): readonly WalkthroughBlock[] {
   const { problems, markdown, defaultNode } = context;
-  const { start: at = { line: 1, column: 1 }, end = at } = fence.position ?? {};
+  const { start = { line: 1, column: 1 }, end = start } = fence.position ?? {};
   const text = fence.value;
   const sample = [{ type: 'sample', text }] as const;
   // The opening backticks or tildes. Undefined for an indented code block.
-  const fenceMarker = /^(?:`{3,}|~{3,})/.exec(markdown.lines[at.line - 1]?.slice(at.column - 1) ?? '')?.[0];
-  if (fenceMarker !== undefined && !isClosed(fence, fenceMarker, context)) return sample;
+  const fenceMarker = /^(?:`{3,}|~{3,})/.exec(markdown.lines[start.line - 1]?.slice(start.column - 1) ?? '')?.[0];
+  const isFenced = fenceMarker !== undefined;
+  if (isFenced && !checkFenceEnd(fence, fenceMarker, context)) return sample;
   const info = parseFenceInfo(
     `${fence.lang ?? ''} ${fence.meta ?? ''}`.trim(),
-    (...why) => problems.add(at, ...why),
-    (...why) => problems.warn(at, ...why),
+    (...messageAndFix) => problems.add(start, ...messageAndFix),
+    (...messageAndFix) => problems.warn(start, ...messageAndFix),
   );
   // `isGuess` says that the block is only presumed to be a command, because nothing marks it as one.
-  const source: Omit<CommandSource, 'on'> = { ...info, text, at, firstLine: at.line + 1, isGuess: false };
+  const source: Omit<CommandSource, 'on'> = { ...info, text, at: start, firstLine: start.line + 1, isGuess: false };
   if (info.on !== null) return parseCommandBlocks({ ...source, on: info.on }, context);
-  // The Killercoda action after the closing fence, e.g. `exec` for `{{exec}}`.
-  const action = markdown.actions.get(end.line);
-  if (isExecAction(action) || info.save !== null || info.fails || info.volatile)
-    return parseOnDefaultNode(source, context);
+  const annotation = markdown.actions.get(end.line);
+  const hasCommandOption = info.save !== null || info.fails || info.volatile;
+  if (isExecAction(annotation) || hasCommandOption) return parseOnDefaultNode(source, context);
   const { language } = info;
-  const isCommand =
+  const isCommandLanguage =
     isShellLanguage(language) ||
     (isSqlLanguage(language, context) && findSqlClient(context) !== null) ||
     (language === '' && hasPrompt(text));
-  // Any other action, such as `copy`, means that the block is not to be run.
-  if (action !== undefined || text.trim() === '') return sample;
-  if (isCommand && defaultNode !== null && fenceMarker !== undefined)
+  // Any other annotation, such as `copy`, means that the block is not to be run.
+  if (annotation !== undefined || text.trim() === '') return sample;
+  if (isCommandLanguage && defaultNode !== null && isFenced)
     return parseOnDefaultNode({ ...source, isGuess: true }, context);
   // An indented block has no language, so its text decides whether it is a command.
-  if (fenceMarker === undefined && defaultNode !== null && looksLikeCommand(text, context))
-    return parseOnDefaultNode({ ...source, firstLine: at.line, isGuess: true }, context);
-  if (isCommand || (language === '' && looksLikeCommand(text, context))) {
-    const defaultNodeHint = defaultNode === null && isCommand ? ', or add `node: node-1` to the front matter' : '';
+  if (!isFenced && defaultNode !== null && looksLikeCommand(text, context))
+    return parseOnDefaultNode({ ...source, firstLine: start.line, isGuess: true }, context);
+  if (isCommandLanguage || (language === '' && looksLikeCommand(text, context))) {
+    const defaultNodeHint =
+      defaultNode === null && isCommandLanguage ? ', or add `node: node-1` to the front matter' : '';
     const fix = `To run it, begin it with \`\`\`${language || 'bash'} node-1${defaultNodeHint}. To only show it, with \`\`\`text.`;
-    problems.warn(at, 'This block names no node, so it is only shown.', fix);
+    problems.warn(start, 'This block names no node, so it is only shown.', fix);
   }
   return sample;
 }
 
 /**
- * Converts an inline command in Killercoda's syntax, `` `ls`{{exec}} ``. Returns no blocks for other actions, e.g.
+ * Converts an inline command in Killercoda's syntax, `` `ls`{{exec}} ``. Returns no blocks for other annotations, e.g.
  * `copy`.
  */
 export function parseInlineCommand(
   text: string,
-  action: string,
-  at: TextPosition = { line: 1, column: 1 },
+  annotation: string,
+  start: TextPosition = { line: 1, column: 1 },
   context: ParseContext,
 ): readonly WalkthroughBlock[] {
-  return isExecAction(action)
-    ? parseOnDefaultNode({ ...emptyFenceInfo, text, at, firstLine: at.line, isGuess: false }, context)
+  return isExecAction(annotation)
+    ? parseOnDefaultNode({ ...emptyFenceInfo, text, at: start, firstLine: start.line, isGuess: false }, context)
     : [];
 }
 
@@ -83,19 +84,18 @@ export function parseInlineCommand(
  * Converts commands that name no node. They run on the front matter's default node, unless they begin with `quorate`.
  */
 function parseOnDefaultNode(source: Omit<CommandSource, 'on'>, context: ParseContext): readonly WalkthroughBlock[] {
-  const on = /^(?:\$ )?quorate /.test(source.text) ? 'quorate' : context.defaultNode;
-  if (on !== null) return parseCommandBlocks({ ...source, on }, context);
+  const target = /^(?:\$ )?quorate /.test(source.text) ? 'quorate' : context.defaultNode;
+  if (target !== null) return parseCommandBlocks({ ...source, on: target }, context);
   const fix = 'Write it in a fence that begins with ```bash node-1, or add `node: node-1` to the front matter.';
   context.problems.add(source.at, 'This command names no node.', fix);
   return [];
 }
 
 /**
- * Whether a fence ends where its author meant it to. A fence without its closing line extends to the end of the next
- * fence or of the file. This function reports that, and returns false if the fence has swallowed more than its own
- * lines.
+ * Reports a fence that lacks its closing line, and so extends to the end of the next fence or of the file. Returns
+ * whether the block is usable: false if it has swallowed more than its own lines.
  */
-function isClosed({ value, position }: Code, fenceMarker: string, { markdown, problems }: ParseContext): boolean {
+function checkFenceEnd({ value, position }: Code, fenceMarker: string, { markdown, problems }: ParseContext): boolean {
   const { start = { line: 1, column: 1 }, end = start } = position ?? {};
   const fix = `End it with ${fenceMarker} on a line of its own.`;
   const lines = value.split('\n');
@@ -110,7 +110,8 @@ function isClosed({ value, position }: Code, fenceMarker: string, { markdown, pr
     const innerLine = lines[innerMarkerIndex] ?? '';
     const looksLikeFence = /`|^~+\w/.test(innerLine);
     const hasSameMarkerCharacter = fenceMarker.startsWith(innerLine.match(/[`~]/)?.[0] ?? '');
-    if (innerMarkerIndex === -1 || !looksLikeFence || !hasSameMarkerCharacter) return true;
+    const hasSwallowedFence = innerMarkerIndex !== -1 && looksLikeFence && hasSameMarkerCharacter;
+    if (!hasSwallowedFence) return true;
     problems.add(start, `This fence is not closed, so it goes on past line ${start.line + innerMarkerIndex + 1}.`, fix);
     return false;
   }

@@ -11,7 +11,10 @@ export const shippedWalkthroughsFolder = join(packageRoot, 'resources', 'walkthr
 
 const courseOrder = walkthroughCourse.flatMap(({ names }) => names);
 
-/** Returns the walkthrough that follows in the course. Null after the last one, and for a user's file. */
+/**
+ * Returns the next walkthrough in the course, the recommended order of the shipped walkthroughs. Null after the last
+ * one, and for a user's file.
+ */
 export const findNextInCourse = (name: string): string | null =>
   courseOrder.includes(name) ? (courseOrder[courseOrder.indexOf(name) + 1] ?? null) : null;
 
@@ -23,13 +26,13 @@ export const isUserWalkthroughPath = (name: string): boolean => /[./\\]/.test(na
 
 /** Returns the names of the shipped walkthroughs, in the order of the course. */
 export async function listShippedWalkthroughs(folder = shippedWalkthroughsFolder): Promise<readonly string[]> {
-  return [...(await shippedFiles(folder)).keys()].sort((a, b) => courseOrder.indexOf(a) - courseOrder.indexOf(b));
+  return [...(await listPathsByName(folder)).keys()].sort((a, b) => courseOrder.indexOf(a) - courseOrder.indexOf(b));
 }
 
 /**
  * Returns the paths of the Markdown files in a folder, by name. A name has no leading number: `01-demo.md` is `demo`.
  */
-async function shippedFiles(folder: string): Promise<ReadonlyMap<string, string>> {
+async function listPathsByName(folder: string): Promise<ReadonlyMap<string, string>> {
   const files = (await readdir(folder)).filter((file) => file.endsWith('.md')).sort();
   return new Map(files.map((file) => [basename(file, '.md').replace(/^\d+-/, ''), join(folder, file)]));
 }
@@ -37,7 +40,7 @@ async function shippedFiles(folder: string): Promise<ReadonlyMap<string, string>
 /** Returns the path of a walkthrough's file. @throws LabError 'input/unknown' with the most similar name */
 export async function resolveWalkthroughPath(name: string, folder = shippedWalkthroughsFolder): Promise<string> {
   if (isUserWalkthroughPath(name)) return name;
-  const files = await shippedFiles(folder);
+  const files = await listPathsByName(folder);
   const path = files.get(name);
   if (path !== undefined) return path;
   const suggestion = didYouMean(name, [...files.keys()]);

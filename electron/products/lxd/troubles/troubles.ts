@@ -45,8 +45,7 @@ export function buildLxdTroubles(dialect: LxdDialect): RecipeTroubles {
  */
 const buildClientScripts = ({ client, folder }: LxdDialect): ClientScripts => ({
   database: 'dqlite',
-  // The number of seconds that a failover may take. After the node of a leader has vanished, a daemon keeps its
-  // connection to it for up to 40 s.
+  // In seconds. It is long, because a daemon keeps its connection to a vanished leader for up to 40 s.
   failover: 60,
   write: `timeout ${clientTimeoutExpression(8)} ${client} profile create "q.$drill.$n.row"`,
   has: `grep -RqaF "q.$drill.$n.row" ${folder}/database/global/`,
@@ -55,23 +54,25 @@ const buildClientScripts = ({ client, folder }: LxdDialect): ClientScripts => ({
 
 /**
  * Declares a trouble that runs one script on a follower.
- * @param says the expected warning, which is about the follower. `texts` must occur in its message or advice, and
- *   `quote` in the log line that it quotes. `{}` accepts any warning about the follower
- * @param repairScript does what the warning's advice describes, if that is not an action
+ * @param expectedWarning the warning about the follower. `texts` must occur in its message or advice, and `quote` in
+ *   the log line that it quotes
+ * @param repairScript does what the warning's advice describes, if Quorate cannot do that itself
  */
-const onFollower = (
+const followerTrouble = (
   name: string,
   title: string,
-  run: string,
-  says: ExpectedWarning,
+  faultScript: string,
+  expectedWarning: ExpectedWarning,
   repairScript?: string,
 ): Trouble => ({
   name,
   title,
-  stage: [{ on: 'follower', run }],
-  says: { about: 'follower', ...says },
+  stage: [{ on: 'follower', run: faultScript }],
+  says: { about: 'follower', ...expectedWarning },
   ...(repairScript === undefined ? {} : { mend: [{ on: 'follower', run: repairScript }] }),
 });
+
+const anyWarning: ExpectedWarning = {};
 
 /** Returns the troubles with a member's disk, its Raft log and its membership. */
 function memberTroubles(dialect: LxdDialect): readonly Trouble[] {
@@ -79,11 +80,17 @@ function memberTroubles(dialect: LxdDialect): readonly Trouble[] {
   const diskFullWarning = { code: 'replica/cannot-write', texts: ['its disk is full', 'Free at least'] } as const;
   return [
     {
-      ...onFollower('disk-full', 'The disk of a follower is full', scripts.fullDisk, diskFullWarning, scripts.freeDisk),
+      ...followerTrouble(
+        'disk-full',
+        'The disk of a follower is full',
+        scripts.fullDisk,
+        diskFullWarning,
+        scripts.freeDisk,
+      ),
       expect: 0,
     },
     {
-      ...onFollower('log-damaged', 'The Raft log of a follower is damaged', scripts.damaged, {
+      ...followerTrouble('log-damaged', 'The Raft log of a follower is damaged', scripts.damaged, {
         code: 'replica/damaged',
         texts: ['Raft log is damaged'],
         quote: 'raft_start',
@@ -122,10 +129,16 @@ function mountTroubles(dialect: LxdDialect): readonly Trouble[] {
   const { readOnly, writable, noInodes, freeInodes } = buildLxdFaultScripts(dialect);
   return [
     {
-      ...onFollower('folder-read-only', 'The database folder of a follower is read-only', readOnly, {}, writable),
+      ...followerTrouble(
+        'folder-read-only',
+        'The database folder of a follower is read-only',
+        readOnly,
+        anyWarning,
+        writable,
+      ),
       claims: [advisesWithoutButton('follower', 'Read-only file system', 'Allow writes')],
     },
-    onFollower(
+    followerTrouble(
       'no-inodes',
       'The disk of a follower has no free inodes',
       noInodes,
@@ -138,8 +151,8 @@ function mountTroubles(dialect: LxdDialect): readonly Trouble[] {
 /** Returns the troubles with replaced, expired and untrusted certificates. */
 function certificateTroubles(dialect: LxdDialect): readonly Trouble[] {
   const scripts = buildLxdFaultScripts(dialect);
-  const certificateTrouble = (name: string, title: string, run: string, text: string) =>
-    onFollower(name, title, run, { texts: [text] });
+  const certificateTrouble = (name: string, title: string, faultScript: string, warningText: string) =>
+    followerTrouble(name, title, faultScript, { texts: [warningText] });
   return [
     certificateTrouble(
       'new-certificate',
@@ -183,22 +196,22 @@ function networkTroubles(dialect: LxdDialect): readonly Trouble[] {
   const blackholeRouteCommand = (verb: string) => `ip route ${verb} blackhole "$otherAddress"`;
   return [
     {
-      // The script ends with a crash, to restart the daemon. Until the client port changes, clients and members share
-      // one listener. Afterwards, the daemon only listens for members again from its next start.
-      ...onFollower(
+      // Until the client port changes, clients and members share one listener. After the change, the daemon must
+      // restart to listen for members again, so the script ends with a crash.
+      ...followerTrouble(
         'client-port-blocked',
         "A follower's port for clients is blocked",
         `${scripts.clientPortBlocked} && ${scripts.crash}`,
-        {},
+        anyWarning,
         scripts.openPorts,
       ),
       claims: [advisesWithoutButton('follower', 'cannot reach', 'firewall')],
     },
-    onFollower('other-address', 'A member has another address', scripts.otherAddress, {
+    followerTrouble('other-address', 'A member has another address', scripts.otherAddress, {
       texts: ['does not have its cluster address'],
     }),
     {
-      ...onFollower('address-setting', 'The address setting of a member was edited', scripts.otherAddressSetting, {
+      ...followerTrouble('address-setting', 'The address setting of a member was edited', scripts.otherAddressSetting, {
         texts: ['has the setting cluster.https_address'],
       }),
       challenge: {
@@ -208,7 +221,7 @@ function networkTroubles(dialect: LxdDialect): readonly Trouble[] {
       },
     },
     {
-      ...onFollower(
+      ...followerTrouble(
         'followers-apart',
         'The followers cannot reach each other',
         blackholeRouteCommand('add'),
@@ -219,7 +232,7 @@ function networkTroubles(dialect: LxdDialect): readonly Trouble[] {
       leavesNoTrace: true,
     },
     {
-      ...onFollower(
+      ...followerTrouble(
         'port-blocked',
         "A member's cluster port is blocked",
         scripts.clusterPortBlocked,

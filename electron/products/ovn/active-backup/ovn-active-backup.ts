@@ -91,6 +91,7 @@ const sources: OvnSources = {
     },
   ],
   chassis: null,
+  // The databases replicate by `--sync-from`. The object is empty because there is no failover manager to name.
   sync: {},
   clients: { getTls: () => null, listenerSource: 'by option' },
   northd: { run: runFolder, log: '/var/log/ovn/ovn-northd.log', startedBy: 'user' },

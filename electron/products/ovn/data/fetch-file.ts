@@ -8,9 +8,9 @@ import type { NorthboundFile } from './read-northbound.ts';
 import { northboundBackupAdvice } from './records.ts';
 
 /**
- * A shell script that links the Northbound database file to `$work/file`. `$1` is the user's file, or a folder such as
- * `/var/lib/ovn`, in which the script finds the Northbound by the name in its schema. Output lines that start with
- * `fix` or `left-out` are parsed by `requireDataDescription`.
+ * A shell script that links the Northbound database file to `$work/file`, where `$work` is the workspace's folder. `$1`
+ * is the user's file or folder. In a folder such as `/var/lib/ovn`, the script finds the Northbound by the name in its
+ * schema. Output lines that start with `fix` or `left-out` are parsed by `requireDataDescription`.
  */
 const findNorthboundScript = `
 refuse() { echo "fix $2"; echo "$1" >&2; exit 1; }
@@ -25,15 +25,17 @@ fi
 ln -s "$file" "$work/file"`;
 
 /**
- * Reads the user's unpacked Northbound file back from the workspace on the node. The backend needs all rows in memory,
- * to remove those with addresses of the user's real site.
+ * Reads the user's Northbound file from the workspace, the temporary folder on a node to which it was uploaded. The
+ * backend needs all rows in memory, to remove those with addresses of the user's real site.
  * @throws LabError 'input/invalid'
  */
 export async function fetchNorthboundFile(
   { workspace, operator, signal }: DataServer,
   name: string,
 ): Promise<NorthboundFile & { readonly description: DataDescription }> {
-  const printed = await operator.attempt(on(workspace.node, ...workspace.scriptCommand('run', findNorthboundScript)));
-  const description = requireDataDescription(printed, name, workspace.node);
+  const scriptResult = await operator.attempt(
+    on(workspace.node, ...workspace.scriptCommand('run', findNorthboundScript)),
+  );
+  const description = requireDataDescription(scriptResult, name, workspace.node);
   return { name, description, content: await buffer(workspace.read('cat "$work/file"', signal)) };
 }

@@ -33,20 +33,23 @@ export const hasBalancer = ({ settings }: Pick<LabRequest, 'settings'>): boolean
 
 export const isBalancer = ({ labels }: Pick<FoundNode, 'labels'>): boolean => getAuxiliaryRole(labels) === balancerNode;
 
-/** The titles of the two actions that replace HAProxy's health check with one that is too weak, and restore it. */
+/**
+ * The titles of two actions. The first weakens HAProxy's health check to a bare connect, and the second restores the
+ * full check.
+ */
 export const connectCheckTitle = 'Let HAProxy only connect';
 export const transactCheckTitle = 'Let HAProxy check for the active server';
 
 /** Returns the nodes of a lab without the balancer, which is not a member of the cluster. */
-export function excludeBalancer(found: FoundResources): FoundResources {
-  return { ...found, nodes: found.nodes.filter((node) => !isBalancer(node)) };
+export function excludeBalancer(resources: FoundResources): FoundResources {
+  return { ...resources, nodes: resources.nodes.filter((node) => !isBalancer(node)) };
 }
 
 /**
- * Declares the balancer's container: one network, no capabilities, and an unprivileged user. It uses 10 MiB and eight
- * processes when idle. Terminals need some processes too.
+ * Declares the balancer's container: one network, no capabilities, and an unprivileged user. When idle, it uses 10 MiB
+ * and eight processes. The limits leave room for terminals.
  */
-const balancerKind = (image: string): NodeKind => ({
+const buildBalancerKind = (image: string): NodeKind => ({
   image,
   needs: [],
   pids: 128,
@@ -61,7 +64,7 @@ const balancerMemoryMiB = 128;
  */
 export function balancerSpec(lab: OvnLab, settings: PacemakerSettings): NodeSpec {
   const labNode = { node: balancerNode, number: 0, address: { mgmt: getMasterIp(lab.subnets, settings) } };
-  return { ...nodeSpec(lab.request, labNode, balancerKind(getBalancerTag(lab))), memoryMiB: balancerMemoryMiB };
+  return { ...nodeSpec(lab.request, labNode, buildBalancerKind(getBalancerTag(lab))), memoryMiB: balancerMemoryMiB };
 }
 
 export function getBalancerTag({ otherImages }: Pick<LabContext, 'otherImages'>): string {
@@ -73,10 +76,8 @@ export function getBalancerTag({ otherImages }: Pick<LabContext, 'otherImages'>)
 const configFile = '/etc/haproxy/haproxy.cfg';
 
 /**
- * A step that writes HAProxy's configuration with these nodes as servers.
- * @param options.check the health check by which HAProxy finds the active server
- * @param options.reload whether HAProxy is running and must reload; it keeps its current connections for 5 s
- * @param options.before the nodes of the configuration that a rollback restores
+ * A step that writes HAProxy's configuration with these nodes as servers. HAProxy finds the active server by the health
+ * check. A running HAProxy must reload, and then keeps its current connections for 5 s.
  */
 export function configureHaproxyStep(
   title: string,
@@ -105,17 +106,17 @@ const listServers = (nodes: readonly string[], subnets: OvnSubnets): readonly Ba
 const buildInstallCommands = (
   servers: readonly BalancedServer[],
   settings: PacemakerSettings,
-  check: ServerCheck,
-  reload: boolean,
+  healthCheck: ServerCheck,
+  shouldReload: boolean,
 ): readonly NodeCommand[] => [
   {
     ...on(balancerNode, 'dd', 'status=none', `of=${configFile}.new`),
-    stdin: [buildHaproxyConfig(servers, settings, check)],
+    stdin: [buildHaproxyConfig(servers, settings, healthCheck)],
   },
   on(balancerNode, 'haproxy', '-c', '-f', `${configFile}.new`),
   on(balancerNode, 'mv', '-f', `${configFile}.new`, configFile),
   // `sv 2` sends SIGUSR2, which makes HAProxy reload.
-  ...(reload ? [on(balancerNode, 'sv', '2', 'haproxy')] : []),
+  ...(shouldReload ? [on(balancerNode, 'sv', '2', 'haproxy')] : []),
 ];
 
 /** What the user is told about each health check. */
@@ -131,13 +132,13 @@ const checkNotes: Readonly<Record<ServerCheck, string>> = {
  */
 export function assertBalancerRunning(request: LabRequest, { nodes }: FoundResources): void {
   if (!hasBalancer(request)) return;
-  const balancerFound = nodes.find(isBalancer);
-  if (balancerFound?.state === 'running') return;
-  const refuse = (state: string, fix: string) =>
+  const balancer = nodes.find(isBalancer);
+  if (balancer?.state === 'running') return;
+  const notRunningError = (state: string, fix: string) =>
     new LabError('node/not-running', `${balancerNode} ${state}, but its configuration must be changed.`, { fix });
-  if (balancerFound === undefined) throw refuse('is gone', 'Finish the lab.');
-  if (balancerFound.state === 'paused') throw refuse('is paused', `Resume ${balancerNode}.`);
-  throw refuse('does not run', `Start ${balancerNode}.`);
+  if (balancer === undefined) throw notRunningError('is gone', 'Finish the lab.');
+  if (balancer.state === 'paused') throw notRunningError('is paused', `Resume ${balancerNode}.`);
+  throw notRunningError('does not run', `Start ${balancerNode}.`);
 }
 
 /**
@@ -148,10 +149,10 @@ export function balancerDocuments(
   request: LabRequest,
   settings: PacemakerSettings,
   subnets: OvnSubnets,
-  found: FoundResources,
+  resources: FoundResources,
 ): readonly LabDocument[] {
   if (!hasBalancer(request)) return [];
-  const names = excludeBalancer(found)
+  const names = excludeBalancer(resources)
     .nodes.map(({ node }) => node)
     .toSorted(compareNames);
   const text = buildHaproxyConfig(listServers(names, subnets), settings, 'transact');

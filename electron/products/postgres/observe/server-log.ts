@@ -23,11 +23,11 @@ export interface StandbyLogFindings {
    */
   readonly error: Quote | null;
   /**
-   * The primary's values of those {@link hotStandbyLimits} that have paused the replay. They are known even if the
-   * primary is gone.
+   * The primary's value of each setting that is too low on this standby. The values are known even if the primary is
+   * gone.
    */
   readonly neededLimits: Readonly<Record<string, number>>;
-  /** The last log line that names one of these settings. */
+  /** The last log line about a setting that is too low. */
   readonly limitsQuote: Quote | null;
 }
 
@@ -44,15 +44,17 @@ const linePrefixPattern = /^\[\d+\] (\S*@\S* )?([A-Z]+): +(.*)$/;
 
 function parseEntries(lines: readonly LogLine[]): readonly LogEntry[] {
   return lines.flatMap((line) => {
-    const [, session, level, message = ''] = (line.untimed === true ? null : linePrefixPattern.exec(line.text)) ?? [];
+    const hasTimestamp = line.untimed !== true;
+    const match = hasTimestamp ? linePrefixPattern.exec(line.text) : null;
+    const [, session, level, message = ''] = match ?? [];
     return level === undefined ? [] : [{ line, isSession: session !== undefined, level, message }];
   });
 }
 
 /** Matches the messages after which earlier replication errors no longer apply. */
-const freshStartMessage = /^(entering standby mode|started streaming WAL|parameter "primary_(conninfo|slot_name)" )/;
+const freshStartPattern = /^(entering standby mode|started streaming WAL|parameter "primary_(conninfo|slot_name)" )/;
 /** Matches the message of a standby that is already past the point at which its new source's timeline begins. */
-const timelineForkedError = /^new timeline \d+ forked off/;
+const timelineForkedPattern = /^new timeline \d+ forked off/;
 
 /** Matches the message about a setting that is too low, and captures its name and the primary's value. */
 export const settingTooLowError = /(\w+) = \d+ is a lower setting than on the primary server, .* (\d+)\.$/;
@@ -63,30 +65,30 @@ export const settingTooLowError = /(\w+) = \d+ is a lower setting than on the pr
  */
 export function analyseStandbyLog(lines: readonly LogLine[]): StandbyLogFindings {
   let error: Quote | null = null;
-  let limitsQuote: Quote | null = null;
-  let neededLimits: Record<string, number> = {};
+  let settingTooLowQuote: Quote | null = null;
+  let requiredSettings: Record<string, number> = {};
   for (const { line, isSession, level, message } of parseEntries(lines)) {
     if (isSession) continue;
     if (message === 'entering standby mode') {
-      neededLimits = {};
-      limitsQuote = null;
+      requiredSettings = {};
+      settingTooLowQuote = null;
     }
-    if (freshStartMessage.test(message)) error = null;
-    // Ignore the termination of the WAL receiver, which happens at every change of its source.
-    else if ((level === 'FATAL' && !message.startsWith('terminating walreceiver')) || timelineForkedError.test(message))
-      error = quoteLogLine(line);
+    // The WAL receiver is terminated at every change of its source, which is no error.
+    const isFatal = level === 'FATAL' && !message.startsWith('terminating walreceiver');
+    if (freshStartPattern.test(message)) error = null;
+    else if (isFatal || timelineForkedPattern.test(message)) error = quoteLogLine(line);
     const [, name, value] = settingTooLowError.exec(message) ?? [];
     if (name === undefined) continue;
-    neededLimits[name] = Number(value);
-    limitsQuote = quoteLogLine(line);
+    requiredSettings[name] = Number(value);
+    settingTooLowQuote = quoteLogLine(line);
   }
-  return { error, neededLimits, limitsQuote };
+  return { error, neededLimits: requiredSettings, limitsQuote: settingTooLowQuote };
 }
 
 /** Matches FATAL messages that the server survives, or that are only a consequence of its shutdown. */
-const notFatalToServer =
+const harmlessFatalPattern =
   /^terminating |^could not (connect to the primary|start WAL streaming|receive data from WAL|send end-of-streaming)/;
-const startupFailedMessage = /^startup process \(PID \d+\) (exited|was terminated)/;
+const startupFailedPattern = /^startup process \(PID \d+\) (exited|was terminated)/;
 
 /**
  * Finds the log line that says why a stopped server has exited or has failed to start. Returns null if there is none,
@@ -100,7 +102,7 @@ export function findStopReasonInLog(lines: readonly LogLine[]): Quote | null {
   let lastError: LogLine | null = null;
   let isRunning = true;
   for (const { line, isSession, level, message } of parseEntries(lines)) {
-    // These two also count if a session logs them, because they mean that the whole server goes down.
+    // These two messages count even if a session logs them, because they mean that the whole server goes down.
     if (level === 'PANIC') reason = line;
     else if (message.includes('unexpected postmaster exit')) reason ??= line;
     else if (isSession) continue;
@@ -109,11 +111,11 @@ export function findStopReasonInLog(lines: readonly LogLine[]): Quote | null {
       lastError = null;
       isRunning = message.includes('is ready');
     } else if (/^received \w+ shutdown request/.test(message)) reason = line;
-    else if (startupFailedMessage.test(message)) reason = lastError ?? reason ?? line;
+    else if (startupFailedPattern.test(message)) reason = lastError ?? reason ?? line;
     else if (message === 'database system is shut down') {
       reason ??= lastError;
       isRunning = false;
-    } else if ((level === 'FATAL' && !notFatalToServer.test(message)) || settingTooLowError.test(message)) {
+    } else if ((level === 'FATAL' && !harmlessFatalPattern.test(message)) || settingTooLowError.test(message)) {
       lastError = line;
       // An error before the server is ready means that its start has failed.
       if (!isRunning) reason = line;
@@ -121,7 +123,8 @@ export function findStopReasonInLog(lines: readonly LogLine[]): Quote | null {
   }
   // Prefer an error at the very end of the log: a start can fail before it logs anything else, and after a kill no line
   // marks the end of the previous run.
-  const lastLine = lines.findLast(({ untimed }) => untimed !== true);
-  const reasonLine = lastError !== null && lastError.at === lastLine?.at ? lastError : reason;
+  const lastTimedLine = lines.findLast(({ untimed }) => untimed !== true);
+  const endsWithError = lastError !== null && lastError.at === lastTimedLine?.at;
+  const reasonLine = endsWithError ? lastError : reason;
   return reasonLine === null ? null : quoteLogLine(reasonLine);
 }

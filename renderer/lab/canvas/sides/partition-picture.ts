@@ -13,23 +13,24 @@ export type PartitionPicture =
 
 /**
  * Returns how to depict the lab's partition. Null means that the nodes keep their usual positions, because there is no
- * partition, or none in the network that the databases use.
+ * partition in the management network, which the databases use.
  */
 export function findPartitionPicture(view: LabView, faults: LinkOverview): PartitionPicture | null {
-  const listOtherNodes = (placed: readonly string[]) =>
-    view.nodes.map(({ name }) => name).filter((name) => !placed.includes(name));
+  const listOtherNodes = (placedNodes: readonly string[]) =>
+    view.nodes.map(({ name }) => name).filter((name) => !placedNodes.includes(name));
   if (faults.ring !== undefined)
     return { kind: 'ring', members: faults.ring, bridgeNodes: listOtherNodes(faults.ring) };
   const sides = faults.sides ?? findBridgedSides(view, faults);
   if (sides === null) return null;
-  // `limitedToNetworks` has the titles of the partitioned networks, and is empty if all networks are partitioned.
-  const managementTitle = listBusNetworks(view.networks)[0]?.title ?? '';
-  if (sides.limitedToNetworks.length > 0 && !sides.limitedToNetworks.includes(managementTitle)) return null;
+  const [managementNetwork] = listBusNetworks(view.networks);
+  const affectsAllNetworks = sides.limitedToNetworks.length === 0;
+  const affectsManagement = affectsAllNetworks || sides.limitedToNetworks.includes(managementNetwork?.title ?? '');
+  if (!affectsManagement) return null;
   return { kind: 'sides', groups: sides.groups, bridgeNodes: listOtherNodes(sides.groups.flat()) };
 }
 
 /**
- * Removes the full cuts from the faults. The picture of a ring, or of a bridged partition with few cuts, shows the
+ * Removes the full cuts from `otherFaults`. The picture of a ring, or of a bridged partition with few cuts, shows the
  * working links instead.
  */
 export const omitFullCuts = (faults: LinkOverview): LinkOverview => ({

@@ -18,35 +18,37 @@ const postgresDataDir = '/var/lib/postgresql/17/main';
 /**
  * Size of the disk that each host gets. Small, because a snapshot of a container stores a sparse file in its full size.
  */
-const diskMegs = 16;
+const diskSizeMiB = 16;
 
 /**
  * `oaconfig install`, as in openATTIC 2.x. On the first host it creates the database, and on other hosts it only
  * connects to it. Then it registers this host with its disk. It is safe to run again.
- * @param report prints each thing that was done
  */
-export async function installHost(report: (line: string) => void): Promise<void> {
+export async function installHost(reportProgress: (line: string) => void): Promise<void> {
   const hostName = readFullHostName();
   const configuredLogin = readDatabaseLogin();
-  const login = isLocalDatabase(configuredLogin) ? makeDatabase(configuredLogin, report) : configuredLogin;
+  const login = isLocalDatabase(configuredLogin)
+    ? ensureLocalDatabase(configuredLogin, reportProgress)
+    : configuredLogin;
   await withDatabase(login, async (session) => {
     if (isLocalDatabase(login)) await session.query(sharedDatabaseSchema);
-    await refuseOtherVersions(session, hostName);
+    await assertDatabaseCompatible(session, hostName);
     await registerHost(session, hostName);
-    report(`Registered ${hostName} (${ownAddress()})`);
+    reportProgress(`Registered ${hostName} (${ownAddress()})`);
   });
   // So that psql and other clients on this host need no password.
   writeFileSync('/root/.pgpass', `*:*:*:${login.user}:${login.password}\n`, { mode: 0o600 });
 }
 
 /**
- * Starts the local PostgreSQL, and creates the role and the database if they are missing. If the role is new or the
- * login has no password, a password is generated and written to `database.ini`. Returns the login with its password.
+ * Starts the local PostgreSQL. Unless the role exists and the login has a password, it also generates a password,
+ * writes it to `database.ini`, and creates the role and the database if they are missing. Returns the login with its
+ * password.
  */
-function makeDatabase(login: DatabaseLogin, report: (line: string) => void): DatabaseLogin {
+function ensureLocalDatabase(login: DatabaseLogin, reportProgress: (line: string) => void): DatabaseLogin {
   const { name, user } = login;
   if (!existsSync(`${postgresDataDir}/PG_VERSION`)) {
-    asPostgres(
+    runAsPostgres(
       `${postgresBinDir}/initdb`,
       '--data-checksums',
       '--allow-group-access',
@@ -54,21 +56,21 @@ function makeDatabase(login: DatabaseLogin, report: (line: string) => void): Dat
       '--no-sync',
       postgresDataDir,
     );
-    report('Created the PostgreSQL cluster 17/main');
+    reportProgress('Created the PostgreSQL cluster 17/main');
   }
   if (!isPostgresRunning()) {
     execFileSync('systemctl', ['start', 'postgresql']);
-    report('Started PostgreSQL');
+    reportProgress('Started PostgreSQL');
   }
-  const hasRole = psql(`SELECT 1 FROM pg_roles WHERE rolname = '${escapeLiteral(user)}'`) !== '';
+  const hasRole = runPsql(`SELECT 1 FROM pg_roles WHERE rolname = '${escapeLiteral(user)}'`) !== '';
   if (hasRole && login.password !== '') return login;
   const password = randomBytes(16).toString('hex');
   const verb = hasRole ? 'ALTER' : 'CREATE';
-  psql(`${verb} ROLE "${escapeIdentifier(user)}" LOGIN PASSWORD '${password}'`);
+  runPsql(`${verb} ROLE "${escapeIdentifier(user)}" LOGIN PASSWORD '${password}'`);
   writeFileSync(databaseIniPath, withPassword(readFileSync(databaseIniPath, 'utf8'), password));
-  if (psql(`SELECT 1 FROM pg_database WHERE datname = '${escapeLiteral(name)}'`) === '')
-    psql(`CREATE DATABASE "${escapeIdentifier(name)}" OWNER "${escapeIdentifier(user)}"`);
-  report(`Created the role "${user}" and the database "${name}"; the password is in ${databaseIniPath}`);
+  const hasDatabase = runPsql(`SELECT 1 FROM pg_database WHERE datname = '${escapeLiteral(name)}'`) !== '';
+  if (!hasDatabase) runPsql(`CREATE DATABASE "${escapeIdentifier(name)}" OWNER "${escapeIdentifier(user)}"`);
+  reportProgress(`Created the role "${user}" and the database "${name}"; the password is in ${databaseIniPath}`);
   return { ...login, password };
 }
 
@@ -76,10 +78,10 @@ const escapeLiteral = (text: string): string => text.replaceAll("'", "''");
 const escapeIdentifier = (text: string): string => text.replaceAll('"', '""');
 
 /** Runs SQL as the superuser. It is passed as input, because command lines are visible to everybody on the host. */
-const psql = (query: string): string =>
+const runPsql = (query: string): string =>
   execFileSync('psql', ['-XqAt', '--set=ON_ERROR_STOP=1'], { input: query, encoding: 'utf8' }).trim();
 
-const asPostgres = (...argv: readonly string[]): void =>
+const runAsPostgres = (...argv: readonly string[]): void =>
   void execFileSync('runuser', ['-u', 'postgres', '--', ...argv], { stdio: ['ignore', 'ignore', 'pipe'] });
 
 function isPostgresRunning(): boolean {
@@ -92,7 +94,7 @@ function isPostgresRunning(): boolean {
 }
 
 /** Throws if the database has no tables yet, or if another host has a different version of openATTIC. */
-async function refuseOtherVersions(session: SharedDatabaseSession, hostName: string): Promise<void> {
+async function assertDatabaseCompatible(session: SharedDatabaseSession, hostName: string): Promise<void> {
   const { rows } = await session.query<{ exists: boolean }>("SELECT to_regclass('host') IS NOT NULL AS exists");
   if (rows[0]?.exists !== true)
     throw new OpenAtticError(409, 'The database is empty.', 'Run `oaconfig install` on the first host first (step 1).');
@@ -115,9 +117,9 @@ async function registerHost(session: SharedDatabaseSession, hostName: string): P
     [hostName, ownAddress(), readOpenAtticVersion()],
   );
   const serial = createHash('sha256').update(hostName).digest('hex').slice(0, 8);
-  makeDisk(serial, diskMegs);
+  makeDisk(serial, diskSizeMiB);
   await session.query('INSERT INTO disk VALUES ($1, $2, $3, $4, $5) ON CONFLICT DO NOTHING', [
-    ...[serial, hostName, `disk-${serial}`, diskMegs, 'sparse file'],
+    ...[serial, hostName, `disk-${serial}`, diskSizeMiB, 'sparse file'],
   ]);
   await session.query("INSERT INTO token SELECT $1, 'admin' WHERE NOT EXISTS (SELECT FROM token)", [
     randomBytes(20).toString('hex'),

@@ -17,13 +17,13 @@ export interface ObservedOvnDatabase extends DatabaseInfo {
   /** The path of its unixctl (control) socket. */
   readonly ctl: string;
   /**
-   * The path of the database file, which shows whether a server was stopped or never existed. Omitted if that is known
-   * in another way.
+   * The path of the database file. If no server listens, the file shows whether one was stopped or never existed.
+   * Without this path, that is not checked.
    */
   readonly file?: string;
   /**
-   * The path of a file that exists until the server is started for the first time. Until then, the database file
-   * belongs to a future member.
+   * The path of a marker file. While it exists, the server has never run, so its database file does not mean that it
+   * was stopped.
    */
   readonly unstartedMarkerPath?: string;
   /** A path on the same file system as the database file, for checking free space if `file` is omitted. */
@@ -41,7 +41,7 @@ export interface DatabaseServerOptions {
   readonly node: string;
   readonly database: ObservedOvnDatabase;
   readonly now: () => Millis;
-  /** The name of the command that {@link poll} sends, for messages, e.g. `cluster/status`. */
+  /** The name of the command that `requestStatus` sends, for messages, e.g. `cluster/status`. */
   readonly pollCommand: string;
   /** The interval between two polls, until {@link DatabaseServer.setPollInterval} changes it. */
   readonly pollIntervalMs: number;
@@ -52,11 +52,11 @@ export interface DatabaseServerOptions {
    * @throws LabError if there is no response. The session is then closed, and another one opened
    */
   readonly begin: (monitors: OvsdbMonitors) => Promise<void>;
-  /** Called when `begin` has succeeded. */
+  /** Called when `sendFirstRequests` has succeeded. */
   readonly onBegun: () => void;
   /** Sends the status request to the unixctl socket. Never rejects. */
   readonly poll: (session: JsonRpcSession) => Promise<void>;
-  /** Called when `responds` or `absent` has changed. */
+  /** Called when the server starts or stops responding or listening. */
   readonly onChange: () => void;
 }
 
@@ -77,22 +77,22 @@ export const firstResponseTimeoutMs = 10_000;
 /**
  * The observer's two connections to the ovsdb-server of one database on one node.
  * - `#connection` goes to the database socket, and shows whether the server responds. Each time that it connects, a new
- *   session begins, in which the caller sets up its monitors.
- * - `#control` goes to the unixctl socket, and is opened once the first session has begun. The server's status is
- *   polled there, at regular intervals and on demand.
+ *   session opens, in which the caller sets up its monitors.
+ * - `#controlConnection` goes to the unixctl socket, and is opened once the first session is ready. The server's status
+ *   is polled there, at regular intervals and on demand.
  */
 export class DatabaseServer {
   readonly #connection: OvsdbConnection;
-  #control: OvsdbConnection | null = null;
+  #controlConnection: OvsdbConnection | null = null;
   #controlSession: JsonRpcSession | null = null;
   #monitors: OvsdbMonitors | null = null;
-  #hasBegun = false;
+  #wasEverReady = false;
   #pollInFlight: Promise<void> | null = null;
   #queuedPoll: Promise<void> | null = null;
   #pollIntervalMs: number;
   #polledAt = 0;
   #stopTimer: () => void = () => {};
-  #closed = false;
+  #isClosed = false;
 
   constructor(private readonly options: DatabaseServerOptions) {
     const { sockets, node, database, now } = options;
@@ -103,7 +103,7 @@ export class DatabaseServer {
       name: `${database.name} on ${node}`,
       now,
       probe: serverInactivityProbe,
-      onSession: (session) => void this.#begin(session),
+      onSession: (session) => void this.#initialiseSession(session),
       onChange: () => options.onChange(),
     });
   }
@@ -114,7 +114,7 @@ export class DatabaseServer {
 
   /** Whether the first response is still outstanding, and nothing has failed. */
   get asking(): boolean {
-    return this.#connection.asking || (this.#connection.answers && !this.#hasBegun);
+    return this.#connection.asking || (this.#connection.answers && !this.#wasEverReady);
   }
 
   /** Whether the server has stopped responding, or its first response is overdue. */
@@ -124,7 +124,7 @@ export class DatabaseServer {
 
   /** Whether the node reports that no process listens on the socket. */
   get absent(): boolean {
-    return this.#connection.absent && !this.#closed;
+    return this.#connection.absent && !this.#isClosed;
   }
 
   get lastAnswerAt(): Millis | null {
@@ -136,7 +136,6 @@ export class DatabaseServer {
     return this.#monitors;
   }
 
-  /** Sets the interval between two polls. */
   setPollInterval(intervalMs: number): void {
     if (intervalMs === this.#pollIntervalMs) return;
     this.#pollIntervalMs = intervalMs;
@@ -147,7 +146,7 @@ export class DatabaseServer {
   poll(): Promise<void> {
     const session = this.#controlSession;
     // Without a control session there is nothing to do, because the next control session polls as soon as it opens.
-    if (session === null || session.closed || this.#closed) return Promise.resolve();
+    if (session === null || session.closed || this.#isClosed) return Promise.resolve();
     this.#pollInFlight ??= this.#pollOnce(session).finally(() => {
       this.#pollInFlight = null;
       this.pollWithin(this.#pollIntervalMs);
@@ -168,23 +167,23 @@ export class DatabaseServer {
     return this.#queuedPoll;
   }
 
-  /** Schedules the next poll for `ms` after the last one, or earlier if the regular interval is shorter. */
-  pollWithin(ms: number): void {
-    if (this.#closed || this.#pollInFlight !== null) return;
+  /** Schedules the next poll for `maxIntervalMs` after the last one, or earlier if the regular interval is shorter. */
+  pollWithin(maxIntervalMs: number): void {
+    if (this.#isClosed || this.#pollInFlight !== null) return;
     this.#stopTimer();
-    const delayMs = Math.max(10, this.#polledAt + Math.min(ms, this.#pollIntervalMs) - this.options.now());
+    const delayMs = Math.max(10, this.#polledAt + Math.min(maxIntervalMs, this.#pollIntervalMs) - this.options.now());
     this.#stopTimer = nodeTimers.after(delayMs, () => void this.poll());
   }
 
   close(): void {
-    this.#closed = true;
+    this.#isClosed = true;
     this.#stopTimer();
     this.#connection.close();
-    this.#control?.close();
+    this.#controlConnection?.close();
   }
 
   /** Prepares a new session on the database socket, and lets the caller send its first requests. */
-  async #begin(session: JsonRpcSession): Promise<void> {
+  async #initialiseSession(session: JsonRpcSession): Promise<void> {
     const { onSession, begin, onBegun } = this.options;
     const monitors = new OvsdbMonitors(session);
     this.#monitors = null;
@@ -195,8 +194,8 @@ export class DatabaseServer {
       await session.call('set_db_change_aware', [true], firstResponseTimeoutMs);
       await begin(monitors);
       this.#monitors = monitors;
-      this.#hasBegun = true;
-      this.#openControl();
+      this.#wasEverReady = true;
+      this.#openControlConnection();
       onBegun();
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
@@ -206,10 +205,10 @@ export class DatabaseServer {
   }
 
   /** Opens the connection to the unixctl socket, unless that was done before. */
-  #openControl(): void {
+  #openControlConnection(): void {
     const { sockets, node, database, now, pollCommand } = this.options;
-    if (this.#control !== null || this.#closed) return;
-    this.#control = new OvsdbConnection({
+    if (this.#controlConnection !== null || this.#isClosed) return;
+    this.#controlConnection = new OvsdbConnection({
       sockets,
       socket: database.ctl,
       name: `${pollCommand} of ${database.name} on ${node}`,
