@@ -16,8 +16,9 @@ export interface CoursePart {
 /** Groups walkthroughs into the parts of the course, in their order. */
 export function groupIntoCourseParts(cards: readonly WalkthroughCard[]): readonly CoursePart[] {
   return [...new Set(cards.map(({ group }) => group))].map((group) => {
+    // The user's own walkthroughs have no group.
     const title = group ?? words.walkthrough.ownFiles;
-    // Splits `TOPIC: GOAL` at its first colon.
+    // Splits `TOPIC: GOAL` at its first colon. The capture group returns the rest as one piece.
     const [topic = title, goal = ''] = title.split(/: (.*)/);
     return {
       title,

@@ -30,13 +30,13 @@ export interface ExperimentSubject {
   readonly lab: string;
   readonly recipe: string;
   /**
-   * The lab's settings that differ from the recipe's defaults, e.g. `synchronous=true`. It includes `bad links` if the
-   * lab had link faults before the experiment.
+   * The lab's settings that differ from the recipe's defaults, e.g. `synchronous=true`. The list also has the entry
+   * `bad links` if the lab had link faults before the experiment.
    */
   readonly settings: readonly string[];
   readonly name: string;
   readonly title: string;
-  /** Only if the faults were drawn at random. */
+  /** The seed of the random faults. Missing if the faults were not drawn at random. */
   readonly seed?: number;
   /** How long the clients wrote, in ms. */
   readonly duration: number;
@@ -47,11 +47,11 @@ export interface ExperimentSubject {
 /** Numbers of writes, by what their clients were told. */
 export interface WriteCounts {
   readonly acknowledged: number;
-  /** Not sent, or rejected by the server. */
+  /** The writes that were not sent, or that the server rejected. */
   readonly refused: number;
-  /** Without a response in time, so they may or may not exist. */
+  /** The writes that got no response in time, so they may or may not exist. */
   readonly unknown: number;
-  /** Acknowledged, and missing at the end. Null if that could not be checked. */
+  /** The acknowledged writes that were missing at the end. Null if that could not be checked. */
   readonly lost: number | null;
 }
 
@@ -70,24 +70,24 @@ export interface ExperimentReport extends ExperimentSubject {
   readonly why: string | null;
   readonly faults: readonly FaultSpan[];
   readonly writes: WriteCounts & {
-    /** How many of the unknown writes exist. Null if `lost` is null. */
+    /** How many of the unknown writes exist. Null if `writes.lost` is null. */
     readonly unknownPresent: number | null;
-    /** How many of the refused writes exist. Null if `lost` is null. */
+    /** How many of the refused writes exist. Null if `writes.lost` is null. */
     readonly refusedPresent: number | null;
   };
-  /** The lost writes, grouped into runs with no surviving write between them. */
+  /** The lost writes, grouped into ranges with no surviving write between them. */
   readonly lost: readonly {
     /** The node of their client. */
     readonly node: string;
     readonly count: number;
-    /** The number of the first write. */
+    /** The number of the range's first write. `last` is that of its last write. */
     readonly first: number;
     readonly last: number;
-    /** When the first one was acknowledged. */
+    /** When the first write was acknowledged. `to` is the same for the last write. */
     readonly from: number;
     readonly to: number;
   }[];
-  /** The periods of more than a second in which no client made a write that was acknowledged and survived. */
+  /** The periods of more than a second without a successful write: one that was acknowledged, and not lost later. */
   readonly gaps: readonly { readonly from: number; readonly to: number }[];
   readonly clients: readonly ClientSummary[];
   /** The nodes whose servers were read at the end. */
@@ -98,24 +98,28 @@ export interface ExperimentReport extends ExperimentSubject {
    */
   readonly points: readonly {
     readonly node: string;
-    /** When it was sent. */
+    /** When the write was sent. `took` is its duration in ms. */
     readonly ms: number;
     readonly took: number;
     readonly result: 'acknowledged' | 'refused' | 'unknown' | 'lost';
   }[];
-  /** The stale reads, thinned out like `points`. */
+  /**
+   * The stale reads to show in the plot, thinned out like `points`. `ms` is the time of a read, and `age` is defined as
+   * in `ClientSummary.maxAge`.
+   */
   readonly stale: readonly { readonly node: string; readonly ms: number; readonly age: number }[];
-  /** What could not be restored or removed, a sentence for each. */
+  /** One sentence for each thing that could not be restored or removed afterwards. */
   readonly left: readonly string[];
-  /** Missing if the report could not be stored. */
+  /** All writes and reads of each client. Missing if the report could not be stored. */
   readonly history?: readonly ClientHistory[];
 }
 
 /** A fault, and how long it lasted. */
 export interface FaultSpan {
   /**
-   * `links`: a bad link or a partition. `node`: killed, stopped, paused or disconnected. `action`: one of the recipe,
-   * e.g. a promotion.
+   * - `links`: a bad link or a partition.
+   * - `node`: a node was killed, stopped, paused or disconnected.
+   * - `action`: an action of the recipe, e.g. a promotion.
    */
   readonly kind: 'links' | 'node' | 'action';
   /** E.g. `Isolate node-1`. */
@@ -123,7 +127,7 @@ export interface FaultSpan {
   readonly nodes: readonly string[];
   /** When its first command was started. */
   readonly from: number;
-  /** When its last command had returned. The fault took effect between `from` and this time. */
+  /** When its last command returned. The fault took effect between `from` and this time. */
   readonly inPlace: number | null;
   /** When it was ended. Null if it was not. */
   readonly to: number | null;
@@ -136,9 +140,9 @@ export interface ClientSummary extends WriteCounts {
   readonly server: string;
   /** The latency of its acknowledged writes, in ms. Null if there were none. */
   readonly latency: { readonly median: number; readonly p99: number; readonly max: number } | null;
-  /** The message of its last write that was not acknowledged. */
+  /** The error message of its last write that was not acknowledged. */
   readonly why: string | null;
-  /** Number of reads that were answered. */
+  /** The number of reads that got a response. */
   readonly reads: number;
   readonly failedReads: number;
   /**
@@ -156,7 +160,10 @@ export interface ClientSummary extends WriteCounts {
 /** Every write and read of the client on one node. */
 export interface ClientHistory {
   readonly node: string;
-  /** In the order of their numbers, which begin with 1. */
+  /**
+   * The writes in the order of their numbers `n`, which begin with 1. `ms` is when a write was sent, and `took` is its
+   * duration in ms.
+   */
   readonly writes: readonly {
     readonly n: number;
     readonly ms: number;
@@ -186,6 +193,6 @@ export interface ExperimentFigures extends ExperimentSubject, WriteCounts {
   /** The sum of the times without writes, in ms. */
   readonly withoutWrites: number;
   readonly longestGap: number;
-  /** The median latency of the client with most acknowledged writes. */
+  /** The median latency of the client with the most acknowledged writes, in ms. */
   readonly latency: number | null;
 }

@@ -5,12 +5,13 @@ import { labelKeys } from '../../engines/labels.ts';
 import { tryParseJson } from '../../lib/state/state-file.ts';
 
 /** Reads the request that a lab was deployed with from its labels. @throws LabError 'source/unreadable' */
-export function readLabRequest(lab: string, found: FoundResources | null): LabRequest {
-  const spec = [...(found?.nodes ?? []), ...(found?.networks ?? [])]
+export function readLabRequest(lab: string, resources: FoundResources | null): LabRequest {
+  const requestJson = [...(resources?.nodes ?? []), ...(resources?.networks ?? [])]
     .map(({ labels }) => labels[labelKeys.spec])
     .find(Boolean);
   try {
-    return JSON.parse(spec ?? '') as LabRequest;
+    // Without a label, parsing the empty text throws too.
+    return JSON.parse(requestJson ?? '') as LabRequest;
   } catch (cause) {
     throw new LabError('source/unreadable', `The settings of ${lab} cannot be read from its labels.`, {
       cause,

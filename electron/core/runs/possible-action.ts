@@ -14,9 +14,9 @@ type Settings = Readonly<Record<string, Setting>>;
  * Plans the steps of a recipe action.
  * @throws LabError 'input/*' if the action is not possible now, which includes being blocked by cut links
  */
-export function planAction(action: RecipeAction, request: ActionRequest): readonly Step[] {
-  const steps = action.plan(request);
-  return action.onlyReads === true ? steps : checkStepsAgainstCuts(request.view, steps, request.node);
+export function planAction(action: RecipeAction, actionRequest: ActionRequest): readonly Step[] {
+  const steps = action.plan(actionRequest);
+  return action.onlyReads === true ? steps : checkStepsAgainstCuts(actionRequest.view, steps, actionRequest.node);
 }
 
 /**
@@ -27,35 +27,36 @@ export function planAction(action: RecipeAction, request: ActionRequest): readon
  * changed. It also counts as possible if planning only fails because of a setting, since the user enters text and
  * numbers later.
  */
-export function isActionPossible(action: RecipeAction, request: Omit<ActionRequest, 'settings'>): boolean {
-  if (isNeededDatabaseUnavailable(action, request)) return false;
+export function isActionPossible(action: RecipeAction, actionRequest: Omit<ActionRequest, 'settings'>): boolean {
+  if (isNeededDatabaseUnavailable(action, actionRequest)) return false;
   return listSettingsToTry(action.info.parameters).some((settings) => {
     try {
-      action.check?.({ request: request.request, settings });
-      planAction(action, { ...request, settings });
-      return action.hasNothingToDo?.({ ...request, settings }) !== true;
+      action.check?.({ request: actionRequest.request, settings });
+      planAction(action, { ...actionRequest, settings });
+      return action.hasNothingToDo?.({ ...actionRequest, settings }) !== true;
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
-      return error.field?.startsWith('settings.') === true;
+      const isCausedBySetting = error.field?.startsWith('settings.') === true;
+      return isCausedBySetting;
     }
   });
 }
 
 /**
- * Whether a menu should offer this action now. A node action that is offered for the whole lab (`forAll`) runs
- * alongside test clients, so it also requires the lab to accept writes.
+ * Whether a menu should offer this action now. A node action can also be offered for the whole lab, if it has `forAll`.
+ * It then runs alongside test clients, so the lab must accept writes.
  */
-export function isActionOffered(action: RecipeAction, request: Omit<ActionRequest, 'settings'>): boolean {
-  const { node, view } = request;
+export function isActionOffered(action: RecipeAction, actionRequest: Omit<ActionRequest, 'settings'>): boolean {
+  const { node, view } = actionRequest;
   const requestedScope = node === null ? 'lab' : 'node';
-  if (action.info.on === requestedScope) return isActionPossible(action, request);
-  if (action.info.forAll === undefined || view === null || !canWrite(view, []).can) return false;
-  return view.nodes.some(({ name }) => isActionPossible(action, { ...request, node: name }));
+  if (action.info.on === requestedScope) return isActionPossible(action, actionRequest);
+  if (action.info.forAll === undefined || view === null || !canWrite(view, /* lostNodes */ []).can) return false;
+  return view.nodes.some(({ name }) => isActionPossible(action, { ...actionRequest, node: name }));
 }
 
 /**
  * Whether the database that the action needs is unavailable: it has no quorum, no replicas or no primary, or the lab
- * could not be observed.
+ * could not be observed. False if the action needs no database.
  */
 function isNeededDatabaseUnavailable(
   { needs: neededDatabaseId }: RecipeAction,
@@ -65,7 +66,9 @@ function isNeededDatabaseUnavailable(
   if (database === undefined) return neededDatabaseId !== undefined && view === null;
   const quorum = getQuorum(database);
   // A voting database without a leader does not count as unavailable, since an election ends by itself within seconds.
-  return quorum.votes ? stopsWrites(database, quorum) || hasNoReplicas(database) : quorum.leaders.length === 0;
+  if (quorum.votes) return stopsWrites(database, quorum) || hasNoReplicas(database);
+  const hasNoPrimary = quorum.leaders.length === 0;
+  return hasNoPrimary;
 }
 
 /** Lists the default settings, and each variation of them in which one switch or choice is changed. */

@@ -20,10 +20,10 @@ export interface ExternalImageSources {
   listCurrentNames(): readonly string[];
 }
 
-/** Reads the build source of an image from its folder in `resources`. @throws LabError 'input/unknown' */
-export async function readImageFolder(resources: string, name: string): Promise<BuildSource> {
+/** Reads the build source of an image from its folder within `imagesFolder`. @throws LabError 'input/unknown' */
+export async function readImageFolder(imagesFolder: string, name: string): Promise<BuildSource> {
   if (!/^[a-z0-9][a-z0-9-]*$/.test(name)) throw new LabError('input/unknown', `There is no image "${name}".`);
-  const context = await readBuildContext(join(resources, name), name);
+  const context = await readBuildContext(join(imagesFolder, name), name);
   return {
     parent: context.parent,
     tag: (parentTag) => `quorate/${name}:${hashBuildContext(context, parentTag)}`,

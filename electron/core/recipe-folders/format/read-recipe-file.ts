@@ -14,7 +14,7 @@ import { checkCauses, validateTroubles } from './check-troubles.ts';
 
 /** The result of reading a `recipe.yaml`. */
 export interface RecipeFileResult {
-  /** The recipe, or null if there are problems. */
+  /** The recipe, or null if there are validation errors. */
   readonly recipe: RecipeFile | null;
   /** The validation errors, in the order of the file. */
   readonly problems: readonly ValidationProblem[];
@@ -40,11 +40,13 @@ export interface ReadRecipeOptions {
 }
 
 const fileStart = { line: 1, column: 1 };
+/** The key path of an error that concerns the whole file. */
+const wholeFile = '';
 
 /**
  * Parses the text of a `recipe.yaml`, and validates its keys and their cross-references. It runs no script, and does
- * not throw. Existing labs store such texts in their labels, so whatever this function accepts must stay accepted.
- * Stricter checks belong in `check-recipe-file.ts`.
+ * not throw. Existing labs store their recipe's text in their labels, so whatever this function accepts must stay
+ * accepted. Stricter checks belong in `check-recipe-file.ts`.
  */
 export function readRecipeFile(
   fileText: string,
@@ -55,13 +57,13 @@ export function readRecipeFile(
   if (bytes > maxRecipeFileBytes) {
     const message = `The file has ${Math.ceil(bytes / 1024)} KiB, but at most ${maxRecipeFileBytes / 1024} are allowed.`;
     return toFailedResult([
-      createValidationError(fileStart, '', message, 'Put long scripts into files that the Dockerfile copies.'),
+      createValidationError(fileStart, wholeFile, message, 'Put long scripts into files that the Dockerfile copies.'),
     ]);
   }
   const yaml = new YamlText(text);
   const wrongFileError = detectWrongFile(yaml);
   if (wrongFileError !== null) return toFailedResult([wrongFileError]);
-  // `findings` collects the validation errors (`mistakes`) and warnings of all checks below.
+  // `findings` also collects the errors and warnings of all checks below.
   const { value: parsed, findings } = checkYaml(yaml, recipeShape);
   if (parsed === null) return toFailedResult(findings.errors);
   const startOfValue = 0;
@@ -82,15 +84,15 @@ export function readRecipeFile(
     locateScriptLine(path, line) {
       const scriptLines = findings.findLeaf(path)?.text.split('\n') ?? [];
       const linesBefore = scriptLines.slice(0, line - 1);
-      // Each of these lines also has a line feed.
-      const offset = linesBefore.join('').length + linesBefore.length;
+      const lineFeedCount = linesBefore.length;
+      const offset = linesBefore.join('').length + lineFeedCount;
       return findings.getPosition(path, offset);
     },
   };
 }
 
-function toFailedResult(mistakes: readonly ValidationError[]): RecipeFileResult {
-  return { recipe: null, problems: toSortedProblems(mistakes), warnings: [], locateScriptLine: () => fileStart };
+function toFailedResult(errors: readonly ValidationError[]): RecipeFileResult {
+  return { recipe: null, problems: toSortedProblems(errors), warnings: [], locateScriptLine: () => fileStart };
 }
 
 /**
@@ -98,8 +100,8 @@ function toFailedResult(mistakes: readonly ValidationError[]): RecipeFileResult 
  * Returns null otherwise.
  */
 function detectWrongFile(yaml: YamlText): ValidationError | null {
-  const example = 'The page "Your own recipes" of the manual has an example.';
-  const has = (key: string) => yaml.map?.has(key) === true;
+  const exampleHint = 'The page "Your own recipes" of the manual has an example.';
+  const hasKey = (key: string) => yaml.map?.has(key) === true;
   const format: unknown = yaml.map?.get('format');
   if (typeof format === 'number' && format >= 2)
     return createValidationError(
@@ -108,9 +110,10 @@ function detectWrongFile(yaml: YamlText): ValidationError | null {
       `This recipe has format ${format}, but this version of Quorate only reads format 1.`,
       'Update Quorate.',
     );
-  if (yaml.map === null || ['format', 'databases', 'bootstrap'].some(has)) return null;
-  const fileDescription = has('recipe')
+  // The schema check reports a file that is not a map, and the mistakes of one that looks like a recipe.
+  if (yaml.map === null || ['format', 'databases', 'bootstrap'].some(hasKey)) return null;
+  const fileDescription = hasKey('recipe')
     ? 'a lab file, not a recipe'
     : 'not a recipe: it has no `format`, `databases` or `bootstrap`';
-  return createValidationError(yaml.getPosition(yaml.map), '', `This is ${fileDescription}.`, example);
+  return createValidationError(yaml.getPosition(yaml.map), wholeFile, `This is ${fileDescription}.`, exampleHint);
 }

@@ -9,23 +9,25 @@ export interface MachineSettingsOptions {
 }
 
 /** Formats a node's settings as shell assignments, which `resources/vm/init` reads when the virtual machine boots. */
-export function formatMachineSettings(node: StoredNode, { key, withCommand }: MachineSettingsOptions): string {
-  const variables = node.environment.map((assignment) => {
+export function formatMachineSettings(
+  node: StoredNode,
+  { key: sshPublicKey, withCommand }: MachineSettingsOptions,
+): string {
+  const exportLines = node.environment.map((assignment) => {
     const equalsIndex = assignment.indexOf('=');
     return `export ${assignment.slice(0, equalsIndex)}=${formatShellLine([assignment.slice(equalsIndex + 1)])}`;
   });
+  // Lines of /etc/hosts, each `ADDRESS NAME`. The node's extra hosts are stored as `NAME:ADDRESS`.
+  const ownHostLines = node.interfaces.slice(0, 1).map(({ cidr }) => `${cidr.replace(/\/.*/, '')} ${node.hostname}`);
+  const extraHostLines = (node.hosts ?? []).map((host) => host.replace(/^(.*?):(.*)$/, '$2 $1'));
   const values = {
     hostname: node.hostname,
     addresses: node.interfaces.map(({ cidr }) => cidr).join(' '),
-    // Lines of /etc/hosts: the node's first address, then each `NAME:ADDRESS` as `ADDRESS NAME`.
-    hosts: [
-      ...node.interfaces.slice(0, 1).map(({ cidr }) => `${cidr.replace(/\/.*/, '')} ${node.hostname}`),
-      ...(node.hosts ?? []).map((host) => host.replace(/^(.*?):(.*)$/, '$2 $1')),
-    ].join('\n'),
-    environment: [...variables, `directory=${formatShellLine([node.directory])}`].join('\n'),
+    hosts: [...ownHostLines, ...extraHostLines].join('\n'),
+    environment: [...exportLines, `directory=${formatShellLine([node.directory])}`].join('\n'),
     volumes: node.volumes.map(({ path }, index) => `${getVolumeSerial(index)} ${path}`).join('\n'),
     command: withCommand ? formatShellLine(node.command) : '',
-    key,
+    key: sshPublicKey,
   };
   return Object.entries(values)
     .map(([name, value]) => `${name}=${formatShellLine([value])}\n`)

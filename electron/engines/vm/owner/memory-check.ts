@@ -15,20 +15,20 @@ const sum = (list: readonly number[]) => list.reduce((total, one) => total + one
  * Asserts that new virtual machines fit into this computer's memory.
  * @param pendingNodes all nodes of the lab that have not started yet
  * @param existingNodes nodes whose machines may be running, and can still grow to their full size
- * @throws OwnerApiError 500 with the figures
+ * @throws OwnerApiError 500 that says how much memory is needed, and how much is free
  */
 export async function assertMachinesFitInMemory(
   pendingNodes: readonly StoredNode[],
   existingNodes: readonly MachineNode[],
   { memoryMiB: qemuOverheadMiB }: Accelerator,
 ): Promise<void> {
-  const totalMiB = ({ memoryMiB }: StoredNode) => memoryMiB + kernelMemoryMiB + qemuOverheadMiB;
-  const possibleGrowthMiB = existingNodes.map(({ stored, machine }) => {
+  const getFullSizeMiB = ({ memoryMiB }: StoredNode) => memoryMiB + kernelMemoryMiB + qemuOverheadMiB;
+  const possibleGrowthMiB = existingNodes.map(({ stored: storedNode, machine }) => {
     const usage = machine === null ? null : readProcessUsage(machine.pid);
-    return usage === null ? 0 : Math.max(0, totalMiB(stored) - usage.bytes / (1024 * 1024));
+    return usage === null ? 0 : Math.max(0, getFullSizeMiB(storedNode) - usage.bytes / (1024 * 1024));
   });
   const freeMiB = Math.floor((await readAvailableMiB()) - sum(possibleGrowthMiB) - reserveMiB);
-  const neededMiB = sum(pendingNodes.map(totalMiB));
+  const neededMiB = sum(pendingNodes.map(getFullSizeMiB));
   if (neededMiB <= freeMiB) return;
   const subjectAndVerb =
     pendingNodes.length === 1

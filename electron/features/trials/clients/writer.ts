@@ -21,32 +21,38 @@ export interface WriterOptions {
   /** Called after each response, each failure, and each change of a server's state. */
   readonly onChange: () => void;
   /**
-   * Reports an event of a server. `leads`: it has become the leader of its cluster. `wrote`: it is not clustered, and
-   * has accepted a request. `closed`: a connection to it has ended.
+   * Reports an event of a server:
+   * - `leads`: it has become the leader of its cluster.
+   * - `wrote`: it is not clustered, and has accepted a request.
+   * - `closed`: a connection to it has ended.
    */
-  readonly onServer: (what: 'leads' | 'wrote' | 'closed', remote: ServerEndpoint, at: Millis) => void;
+  readonly onServer: (event: 'leads' | 'wrote' | 'closed', remote: ServerEndpoint, at: Millis) => void;
 }
 
-/**
- * Limits for costly clients, which start a process for each request. `readIntervalMs`: the time between two reads from
- * one server. `pendingWrites`: the maximum number of writes without a result.
- */
-const costlyLimits = { readIntervalMs: 1000, pendingWrites: 10 } as const;
+/** Limits for *costly* clients, which start a process for each request. */
+const costlyLimits = {
+  /** The minimum time between two reads from one server. */
+  readIntervalMs: 1000,
+  /** The maximum number of writes without a result. */
+  pendingWrites: 10,
+} as const;
 
 /**
  * The test client that measures failover (the canary). It writes at a fixed interval, normally 200 ms, to the same
  * addresses as any other client of the lab, and reads its rows back from every server. In a cluster it follows the
  * leader, and reconnects without the backoff that other clients can have.
- * A remote is a server's address, and a session one connection to it. A write ends as `acknowledged`, `refused` or
- * `unknown` (no response). A read finds a server `current` if it has the last acknowledged write, `stale` if not, or
- * `silent` if it is unresponsive.
+ *
+ * A *remote* is a server's address, and a *session* is one connection to it.
  */
 export class SeriesWriter {
   readonly node: string;
   readonly series: string;
   readonly client: TestClient;
   readonly history: WriteHistory;
-  /** The servers that may have the series' mark, the row without which no server accepts the series' writes. */
+  /**
+   * The servers that may have the series' marker: the row that registers the series. Without it, a server accepts none
+   * of the series' writes.
+   */
   readonly marked = new Set<ServerEndpoint>();
   readonly #connections: WriterConnections;
   readonly #readStates = new Map<ServerEndpoint, ReadState['state']>();
@@ -68,12 +74,15 @@ export class SeriesWriter {
     });
   }
 
-  /** The outcome of the latest read from each server. A costly client leaves out addresses that belong to no node. */
+  /**
+   * The outcome of the latest read from each server: `current` if it has the last acknowledged write, `stale` if not,
+   * and `silent` if it is unresponsive. A costly client leaves out addresses that belong to no node.
+   */
   get reads(): readonly ReadState[] {
-    const isListed = ([{ node }]: readonly [ServerEndpoint, unknown]) =>
+    const isReported = ([{ node }]: readonly [ServerEndpoint, unknown]) =>
       node !== null || this.options.client.isCostly !== true;
     return [...this.#readStates]
-      .filter(isListed)
+      .filter(isReported)
       .map(([{ node, address }, state]) => ({ node: node ?? address, state }));
   }
 
@@ -85,13 +94,12 @@ export class SeriesWriter {
     return this.#connections.all().some(({ role }) => role === 'leader' || role === 'follower');
   }
 
-  /** Connects to all servers. {@link write} starts the writes. */
+  /** Connects to all servers. {@link startWriting} starts the writes. */
   open(): void {
     this.#connections.connect();
     this.#timer = setInterval(() => this.#tick(), this.history.pace);
   }
 
-  /** Starts the regular writes. */
   write(): void {
     this.#isWriting = true;
   }
@@ -113,7 +121,7 @@ export class SeriesWriter {
 
   /** Sends a request to a server that accepts writes. @throws LabError of the last server that was tried */
   async query<T>(request: (connection: TestConnection) => Promise<T>): Promise<T> {
-    return (await this.#send(request)).value;
+    return (await this.#sendToWritableServer(request)).value;
   }
 
   /** Runs once per write interval: reconnects, writes, reads from each server, and probes idle followers. */
@@ -121,9 +129,9 @@ export class SeriesWriter {
     this.#connections.connect();
     if (!this.#isWriting) return;
     if (!this.#isBacklogged()) void this.#attemptWrite();
-    if (this.options.readsBack !== false) for (const session of this.#connections.all()) void this.#read(session);
-    // A server that dropped a connection during a partition cannot announce on it that it has become leader. Only a
-    // request reveals that the connection is dead, so this reads write 0 and ignores the result.
+    if (this.options.readsBack !== false) for (const session of this.#connections.all()) void this.#readBack(session);
+    // During a partition, a server may have dropped a connection unnoticed. It then cannot announce on that connection
+    // that it has become leader. Only a request reveals the dead connection, so send any read, and ignore its result.
     for (const session of this.#connections.listSessionsToProbe())
       void catchFailureMessage(session.query((connection) => connection.read(this.series, 0)));
   }
@@ -143,17 +151,18 @@ export class SeriesWriter {
 
   /** Sends the next numbered write, and records its result in the history. */
   async #attemptWrite(): Promise<void> {
-    const [n, sentAt] = [this.history.sentCount + 1, Date.now()];
-    const recordResult = this.history.send(n, sentAt);
+    const writeNumber = this.history.sentCount + 1;
+    const sentAt = Date.now();
+    const recordResult = this.history.send(writeNumber, sentAt);
     // True if the write failed without a refusal, so the server may still have committed it.
     let isInDoubt = false;
     const write = (connection: TestConnection) =>
-      this.#write(connection, n).catch((error: unknown) => {
+      this.#writeRow(connection, writeNumber).catch((error: unknown) => {
         isInDoubt = !isRefusal(error);
         throw error;
       });
     try {
-      const { at } = await this.#send(write, { isMeasuredWrite: true });
+      const { at } = await this.#sendToWritableServer(write, { isMeasuredWrite: true });
       recordResult('acknowledged', Math.max(at, sentAt));
     } catch (error) {
       recordResult(isInDoubt ? 'unknown' : 'refused', Date.now(), toWireError(error).message);
@@ -168,7 +177,7 @@ export class SeriesWriter {
    *   be sent twice
    * @throws LabError
    */
-  async #send<T>(
+  async #sendToWritableServer<T>(
     request: (connection: TestConnection) => Promise<T>,
     { isMeasuredWrite = false } = {},
   ): Promise<TimedResponse<T>> {
@@ -209,14 +218,14 @@ export class SeriesWriter {
   }
 
   /**
-   * Sends write `n`. If the series' mark is missing, e.g. on a replica that was promoted before it had all rows, writes
-   * the mark again and retries.
+   * Sends one write. If the series' marker is missing, e.g. on a replica that was promoted before it had all rows,
+   * writes the marker again and retries.
    */
-  async #write(connection: TestConnection, n: number): Promise<void> {
-    if (await connection.write(this.series, n)) return;
+  async #writeRow(connection: TestConnection, writeNumber: number): Promise<void> {
+    if (await connection.write(this.series, writeNumber)) return;
     if (this.#isWriting) {
       await connection.mark(this.series);
-      if (await connection.write(this.series, n)) return;
+      if (await connection.write(this.series, writeNumber)) return;
     }
     throw new LabError('source/unreadable', 'The mark of the client is missing.');
   }
@@ -225,30 +234,30 @@ export class SeriesWriter {
    * Checks whether a server has the last acknowledged write. While the response is overdue, the server counts as
    * `silent`.
    */
-  async #read(session: ServerSession): Promise<void> {
+  async #readBack(session: ServerSession): Promise<void> {
     const { onChange, client } = this.options;
     const lastAcknowledged = this.history.listAcknowledged().at(-1);
     if (!session.open || session.isReading || lastAcknowledged === undefined) return;
     const costlyReadIntervalMs =
       client.isCostly === true ? Math.max(costlyLimits.readIntervalMs, 2 * this.history.roundTrip) : null;
-    // A costly client reads less often, and only from read-only replicas (the role `copy`).
-    if (
-      costlyReadIntervalMs !== null &&
-      (session.role !== 'copy' || Date.now() - session.readAt < costlyReadIntervalMs)
-    )
-      return;
+    // A costly client reads less often, and only from the servers with the role `copy`, which get no writes.
+    if (costlyReadIntervalMs !== null) {
+      if (session.role !== 'copy') return;
+      const isTooSoon = Date.now() - session.readAt < costlyReadIntervalMs;
+      if (isTooSoon) return;
+    }
     session.isReading = true;
     session.readAt = Date.now();
     const unresponsiveTimer = setTimeout(
-      () => this.#setRead(session, 'silent'),
+      () => this.#setReadState(session, 'silent'),
       costlyReadIntervalMs ?? defaultWriteIntervalMs * 3,
     );
     try {
       const { value: hasRow } = await session.query((connection) => connection.read(this.series, lastAcknowledged.n));
-      this.#setRead(session, hasRow ? 'current' : 'stale');
+      this.#setReadState(session, hasRow ? 'current' : 'stale');
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
-      this.#setRead(session, 'silent');
+      this.#setReadState(session, 'silent');
     } finally {
       clearTimeout(unresponsiveTimer);
       session.isReading = false;
@@ -257,7 +266,7 @@ export class SeriesWriter {
   }
 
   /** Records the outcome of a read. A late response on a connection that has since ended is ignored. */
-  #setRead(session: ServerSession, state: ReadState['state']): void {
+  #setReadState(session: ServerSession, state: ReadState['state']): void {
     if (session.open || state === 'silent') this.#readStates.set(session.remote, state);
   }
 
@@ -272,20 +281,20 @@ export class SeriesWriter {
 /** Whether the server responded with an error, as opposed to not responding ('source/silent'). */
 const isRefusal = (error: unknown) => error instanceof LabError && error.code === 'source/unreadable';
 
-/** Wraps a client so that each server that is sent a mark, and does not refuse it, is added to `marked`. */
-function withMarkTracking(client: TestClient, marked: Set<ServerEndpoint>): TestClient {
+/** Wraps a client so that each server that is sent a marker, and does not refuse it, is added to `markedServers`. */
+function withMarkTracking(client: TestClient, markedServers: Set<ServerEndpoint>): TestClient {
   const wrapConnection = (remote: ServerEndpoint, connection: TestConnection): TestConnection => ({
-    write: (series, n) => connection.write(series, n),
-    read: (series, n) => connection.read(series, n),
+    write: (series, writeNumber) => connection.write(series, writeNumber),
+    read: (series, writeNumber) => connection.read(series, writeNumber),
     list: () => connection.list(),
     cleanUp: (series) => connection.cleanUp(series),
     close: () => connection.close(),
     mark: async (series) => {
       try {
         await connection.mark(series);
-        marked.add(remote);
+        markedServers.add(remote);
       } catch (error) {
-        if (!isRefusal(error)) marked.add(remote);
+        if (!isRefusal(error)) markedServers.add(remote);
         throw error;
       }
     },

@@ -33,9 +33,10 @@ export type WalkthroughParseResult = { readonly warnings: readonly ValidationPro
 /**
  * Parses and validates the Markdown file of a walkthrough. The file has front matter, an introduction, and then a step
  * for each heading.
- * The front matter is parsed first, because it defines the lab. Its key `find` defines variables that stand for nodes,
- * such as `$leader`. The rest is split into sections, whose content is parsed into blocks (text, commands, checks and
- * questions). Last, the checks that cannot be fulfilled and the lines that were not recognised are reported.
+ * 1. The front matter is parsed first, because it defines the lab. Its key `find` defines variables that stand for
+ *    nodes, such as `$leader`.
+ * 2. The rest is split into sections, whose content is parsed into blocks: text, commands, checks and questions.
+ * 3. Checks that cannot be fulfilled, and lines that were not recognised, are reported.
  */
 export function readWalkthrough(fileText: string, recipes: RequestContext['recipes']): WalkthroughParseResult {
   if (fileText.length > maxUserFileBytes) {
@@ -43,24 +44,25 @@ export function readWalkthrough(fileText: string, recipes: RequestContext['recip
     return { walkthrough: null, problems: [{ line: 1, column: 1, message }], warnings: [] };
   }
   const markdown = parseMarkdown(normaliseLineEnds(fileText));
-  if ('message' in markdown) return { walkthrough: null, problems: [markdown], warnings: [] };
+  const isParseError = 'message' in markdown;
+  if (isParseError) return { walkthrough: null, problems: [markdown], warnings: [] };
   const problems = new ProblemCollector();
   const { children } = markdown.root;
   const [firstNode] = children;
   const frontMatter = parseFrontMatter(firstNode?.type === 'yaml' ? firstNode : undefined, recipes, problems);
-  const getContext = createContexts({ problems, markdown, recipes }, frontMatter);
-  const contextOutsideSteps = getContext('');
+  const getContext = createContextFactory({ problems, markdown, recipes }, frontMatter);
+  const contextOutsideSteps = getContext(/* stepId */ '');
   for (const [name, path] of Object.entries(frontMatter?.find ?? {})) {
     const problem = validateFindPath(path, contextOutsideSteps);
     if (problem !== null) problems.add(frontMatter?.findPosition('find', name), ...problem);
   }
   const sections = splitIntoSections(children.filter(({ type }) => type !== 'yaml'));
   const takenStepIds = new Set<string>();
-  const headedSteps = sections.steps.map(({ heading, content }) => {
+  const stepsWithHeadings = sections.steps.map(({ heading, content }) => {
     const title = inlineToPlainText(parseInlineContent(heading.children, contextOutsideSteps)).trim();
     return { id: allocateStepId(title, takenStepIds), title, line: heading.position?.start.line ?? 1, content };
   });
-  const introTitle = headedSteps.length === 0 ? (frontMatter?.title ?? '') : 'Introduction';
+  const introTitle = stepsWithHeadings.length === 0 ? (frontMatter?.title ?? '') : 'Introduction';
   const parseBlocks = (contents: readonly MarkdownContent[], stepId: string) =>
     parseStepBlocks(contents, getContext(stepId));
   const introId = allocateStepId(introTitle, takenStepIds);
@@ -75,7 +77,7 @@ export function readWalkthrough(fileText: string, recipes: RequestContext['recip
   };
   const steps: readonly WalkthroughStep[] = [
     ...(isOnlySummary ? [] : [introStep]),
-    ...headedSteps.map(({ content, ...step }) => ({
+    ...stepsWithHeadings.map(({ content, ...step }) => ({
       ...step,
       blocks: parseBlocks(nestDetailsElements(content, problems), step.id),
     })),
@@ -98,7 +100,7 @@ export function readWalkthrough(fileText: string, recipes: RequestContext['recip
   return { walkthrough, problems: [], warnings };
 }
 
-/** Returns hints for the author of a valid walkthrough. The only one is that it has no commands. */
+/** Returns hints for the author of a valid walkthrough. There is only one hint, for a walkthrough without commands. */
 export function listAuthorHints({ steps }: Walkthrough): readonly string[] {
   if (steps.some(({ blocks }) => listCommandBlocks(blocks).length > 0)) return [];
   return [
@@ -107,47 +109,49 @@ export function listAuthorHints({ steps }: Walkthrough): readonly string[] {
 }
 
 /**
- * Returns a function that creates the `ParseContext` for a step ID. All contexts share the state of the lab and the
- * saved variables, but each numbers its own blocks.
+ * Returns a function that creates the `ParseContext` for a step ID. All contexts share what is known about the lab and
+ * the variables, but each numbers its own blocks.
  */
-function createContexts(
+function createContextFactory(
   shared: Pick<ParseContext, 'problems' | 'recipes'> & { readonly markdown: ParsedMarkdown },
   frontMatter: FrontMatter | null,
-): (step: string) => ParseContext {
+): (stepId: string) => ParseContext {
   let recipe = frontMatter?.recipe ?? null;
-  const findVariables = Object.keys(frontMatter?.find ?? {}).map((name) => `$${name}`);
-  const nodes = [...listNumberedNodeNames(frontMatter?.needs.nodes ?? 0), ...findVariables];
-  // The names of saved outputs, assigned shell variables and removed nodes, and the line numbers of parsed checkboxes.
-  const [saved, assigned, removed] = [new Set<string>(), new Set<string>(), new Set<string>()];
-  const boxes = new Set<number>();
-  return (step) => {
-    const counts = { command: 0, check: 0, question: 0 };
+  const nodeVariables = Object.keys(frontMatter?.find ?? {}).map((name) => `$${name}`);
+  const nodes = [...listNumberedNodeNames(frontMatter?.needs.nodes ?? 0), ...nodeVariables];
+  const savedOutputNames = new Set<string>();
+  const assignedShellVariables = new Set<string>();
+  const removedNodes = new Set<string>();
+  const parsedCheckboxLines = new Set<number>();
+  return (stepId) => {
+    const blockCounts = { command: 0, check: 0, question: 0 };
     return {
       ...shared,
       nodes,
-      saved,
-      assigned,
-      removed,
-      boxes,
+      saved: savedOutputNames,
+      assigned: assignedShellVariables,
+      removed: removedNodes,
+      boxes: parsedCheckboxLines,
       defaultNode: frontMatter?.defaultNode ?? null,
       get recipe() {
         return recipe;
       },
-      replaceLab: (newRecipe, count) => {
+      replaceLab: (newRecipe, nodeCount) => {
         recipe = newRecipe;
-        removed.clear();
-        nodes.splice(0, nodes.length, ...listNumberedNodeNames(count), ...findVariables);
+        removedNodes.clear();
+        nodes.splice(0, nodes.length, ...listNumberedNodeNames(nodeCount), ...nodeVariables);
       },
       nextId: (kind) => {
-        counts[kind] += 1;
-        return `${step}.${kind}-${counts[kind]}`;
+        blockCounts[kind] += 1;
+        return `${stepId}.${kind}-${blockCounts[kind]}`;
       },
     };
   };
 }
 
 /**
- * Returns the text of the first paragraph that has more than images, such as badges. An image's text is `[Image: …]`.
+ * Returns the text of the first paragraph that has more than just images (e.g. badges). An image's text is
+ * `[Image: …]`.
  */
 function extractSummary(intro: readonly WalkthroughBlock[]): string {
   const texts = intro.map((block) => (block.type === 'paragraph' ? inlineToPlainText(block.content).trim() : ''));

@@ -32,7 +32,7 @@ export function certificateActions(dialect: LxdDialect): readonly RecipeAction[]
         group: 'Recovery',
         parameters: [],
       },
-      plan: (lab) => trustSteps(dialect, lab),
+      plan: (request) => trustSteps(dialect, request),
       hasNothingToDo: lacksMajority,
     },
     nodeAction({
@@ -43,9 +43,9 @@ export function certificateActions(dialect: LxdDialect): readonly RecipeAction[]
         group: 'Recovery',
         parameters: [],
       },
-      plan: (lab) => {
-        const { node } = lab;
-        requireMember(lab, node);
+      plan: (request) => {
+        const { node } = request;
+        requireRunningMember(request, node);
         const files = [`${folder}/server.crt`, `${folder}/server.key`];
         const waitForFilesScript = 'until [ -s "$0" ] && [ -s "$1" ]; do sleep 0.2; done';
         return [
@@ -56,7 +56,7 @@ export function certificateActions(dialect: LxdDialect): readonly RecipeAction[]
               on(node, 'timeout', '30', 'sh', '-c', waitForFilesScript, ...files),
             ],
           ]),
-          ...trustSteps(dialect, lab),
+          ...trustSteps(dialect, request),
         ];
       },
     }),
@@ -68,10 +68,10 @@ export function certificateActions(dialect: LxdDialect): readonly RecipeAction[]
         group: 'Recovery',
         parameters: [],
       },
-      plan: (lab) => {
-        const { node } = lab;
-        requireMember(lab, node);
-        const from = chooseCertificateSource(lab, node);
+      plan: (request) => {
+        const { node } = request;
+        requireRunningMember(request, node);
+        const sourceNode = chooseCertificateSource(request, node);
         const paths = [`${folder}/cluster.crt`, `${folder}/cluster.key`];
         return [
           commandsStep('keep', `Keep the files of ${node}`, [
@@ -80,9 +80,9 @@ export function certificateActions(dialect: LxdDialect): readonly RecipeAction[]
           {
             kind: 'copy',
             id: 'copy',
-            title: `Copy the certificate of ${from}`,
+            title: `Copy the certificate of ${sourceNode}`,
             timeout: 60_000,
-            from,
+            from: sourceNode,
             to: [node],
             paths,
           },
@@ -104,7 +104,7 @@ export function certificateActions(dialect: LxdDialect): readonly RecipeAction[]
  * Returns the running nodes that are members. Removed members are excluded, because trusting one would let it back into
  * the cluster.
  */
-function runningMembers({ found, view }: ActionRequest): readonly string[] {
+function listRunningMembers({ found, view }: ActionRequest): readonly string[] {
   const isMember = (node: string) =>
     findDqliteDatabase(view)?.replicas.some(
       (replica) =>
@@ -117,24 +117,25 @@ function runningMembers({ found, view }: ActionRequest): readonly string[] {
  * Whether too few members are running for a majority. Restarted daemons would then never become ready, whichever
  * certificates they trust.
  */
-const lacksMajority = (lab: ActionRequest): boolean =>
-  runningMembers(lab).length < (findDqliteQuorum(lab.view)?.needed ?? 0);
+const lacksMajority = (request: ActionRequest): boolean =>
+  listRunningMembers(request).length < (findDqliteQuorum(request.view)?.needed ?? 0);
 
-function requireMember(lab: ActionRequest, node: string): void {
-  if (!runningMembers(lab).includes(node))
+function requireRunningMember(request: ActionRequest, node: string): void {
+  if (!listRunningMembers(request).includes(node))
     throw new LabError('input/invalid', `${node} is not a running member.`, { field: 'node' });
 }
 
 /**
- * Chooses the member from which to copy the cluster certificate: one whose API responds, and that has no warning
- * `replica/blocked`, which can be about its own certificates.
+ * Chooses the member from which to copy the cluster certificate. Its API must respond. It must also have no warning
+ * `replica/blocked`, since that can mean that its own certificates are wrong.
  */
-function chooseCertificateSource(lab: ActionRequest, node: string): string {
-  const nodesWithWarning = (lab.view?.warnings ?? [])
+function chooseCertificateSource(request: ActionRequest, node: string): string {
+  const nodesWithWarning = (request.view?.warnings ?? [])
     .filter(({ code }) => code === 'replica/blocked')
     .map((warning) => warning.node);
-  const source = runningMembers(lab).find(
-    (member) => member !== node && listNodesServingApi(lab.view).includes(member) && !nodesWithWarning.includes(member),
+  const source = listRunningMembers(request).find(
+    (member) =>
+      member !== node && listNodesServingApi(request.view).includes(member) && !nodesWithWarning.includes(member),
   );
   if (source !== undefined) return source;
   throw new LabError('input/invalid', 'No other member works, so it is not known which certificate is right.', {
@@ -144,7 +145,7 @@ function chooseCertificateSource(lab: ActionRequest, node: string): string {
 
 interface MemberCertificate {
   readonly node: string;
-  /** The SQL values of a row for the table `certificates`. Type 2 marks a member's certificate. */
+  /** A row for the table `certificates`, as SQL. Its type is 2, which marks a member's certificate. */
   readonly values: string;
   /** The body of `POST /1.0/certificates`. */
   readonly body: string;
@@ -158,10 +159,10 @@ interface MemberCertificate {
  * 2. into the global database, if any daemon still reaches it;
  * 3. into a patch file on each node whose daemon has to be restarted.
  */
-function trustSteps(dialect: LxdDialect, lab: ActionRequest): readonly Step[] {
-  const nodes = runningMembers(lab);
+function trustSteps(dialect: LxdDialect, request: ActionRequest): readonly Step[] {
+  const nodes = listRunningMembers(request);
   if (nodes.length === 0) throw new LabError('node/not-running', 'No member is running.', { field: actionField });
-  if (lacksMajority(lab))
+  if (lacksMajority(request))
     throw new LabError('input/invalid', 'Too few members are running for a majority.', {
       field: actionField,
       fix: 'Start the other members first.',
@@ -169,28 +170,29 @@ function trustSteps(dialect: LxdDialect, lab: ActionRequest): readonly Step[] {
   /** Inserts the rows, makes the working daemons reload them, restarts the others, and returns a summary. */
   const addCertificates = async (operator: Operator) => {
     const certificates = await Promise.all(
-      nodes.map((node) => readMemberCertificate(operator, dialect, node, getMemberName(lab.view, node))),
+      nodes.map((node) => readMemberCertificate(operator, dialect, node, getMemberName(request.view, node))),
     );
     const insertStatement = `INSERT OR IGNORE INTO certificates (fingerprint, type, name, certificate) VALUES ${certificates.map(({ values }) => values).join(', ')}`;
     for (const node of nodes)
       await operator.run(on(node, 'sqlite3', '-cmd', '.timeout 5000', dialect.localDatabase, insertStatement));
-    const canQuery = async (node: string) =>
+    const reachesGlobalDatabase = async (node: string) =>
       (await operator.attempt(withTimeout(10, lxdClientCommand(dialect, node, 'query', '/1.0/projects')))).exitCode ===
       0;
-    const canQueryByIndex = await Promise.all(nodes.map(canQuery));
-    const workingMembers = certificates.filter((_, index) => canQueryByIndex[index] === true);
+    const isWorkingByIndex = await Promise.all(nodes.map(reachesGlobalDatabase));
+    const workingMembers = certificates.filter((_, index) => isWorkingByIndex[index] === true);
     const usesClusterCertificateByIndex = await Promise.all(
-      nodes.map((node) => usesClusterCertificate(operator, dialect, lab, node)),
+      nodes.map((node) => usesClusterCertificate(operator, dialect, request, node)),
     );
     const nodesToRestart = nodes.filter(
-      (_, index) => canQueryByIndex[index] !== true || usesClusterCertificateByIndex[index] === true,
+      (_, index) => isWorkingByIndex[index] !== true || usesClusterCertificateByIndex[index] === true,
     );
-    if (workingMembers[0] !== undefined)
-      await operator.run(withRetries(lxdSqlCommand(dialect, workingMembers[0].node, 'global', insertStatement)));
-    for (const certificate of workingMembers) await operator.run(reloadTrustStore(dialect, certificate));
-    // Restart the daemons that cannot reach the cluster or that use the wrong certificate. A starting daemon overwrites
-    // its local copy with the global trust store. So the rows also go into the patch file, whose SQL the daemon runs on
-    // the global database before that.
+    const [firstWorkingMember] = workingMembers;
+    if (firstWorkingMember !== undefined)
+      await operator.run(withRetries(lxdSqlCommand(dialect, firstWorkingMember.node, 'global', insertStatement)));
+    for (const member of workingMembers) await operator.run(buildReloadTrustStoreCommand(dialect, member));
+    // Restart the daemons that cannot reach the cluster, or that use the wrong certificate. A starting daemon first
+    // runs the SQL of its patch file on the global database, and then overwrites its local trust store with the global
+    // one. So the rows must go into the patch file.
     const patchFile = `${dialect.folder}/database/patch.global.sql`;
     for (const node of nodesToRestart)
       await operator.read({ ...on(node, 'tee', '-a', patchFile), stdin: [`${insertStatement};`] });
@@ -215,16 +217,17 @@ function trustSteps(dialect: LxdDialect, lab: ActionRequest): readonly Step[] {
 
 /**
  * Whether the node's daemon has fallen back to the cluster certificate. A daemon that starts without any trusted member
- * authenticates with the cluster certificate until its next start. Such a daemon also accepts the cluster certificate
- * from others, so this test request fails with 426 (missing dqlite version) instead of 403 (forbidden).
+ * authenticates with the cluster certificate until its next start, and also accepts it from others. So a test request
+ * with that certificate tells the two apart: it fails with 426 (missing dqlite version) after a fallback, and with 403
+ * (forbidden) otherwise.
  */
 async function usesClusterCertificate(
   operator: Operator,
   { folder }: LxdDialect,
-  lab: ActionRequest,
+  request: ActionRequest,
   node: string,
 ): Promise<boolean> {
-  const address = findDqliteDatabase(lab.view)?.replicas.find((replica) => replica.node === node)?.address;
+  const address = findDqliteDatabase(request.view)?.replicas.find((replica) => replica.node === node)?.address;
   const clientCertificateArgs = ['--cert', `${folder}/cluster.crt`, '--key', `${folder}/cluster.key`];
   const { stdout } = await operator.attempt(
     on(node, 'curl', '-sk', '-m', '10', ...clientCertificateArgs, `https://${address}/internal/database`),
@@ -257,7 +260,7 @@ async function readMemberCertificate(
  * Builds the command that makes a daemon reload its trust store, by imitating the notification that members send each
  * other about a new certificate. The notification changes nothing in the store.
  */
-const reloadTrustStore = ({ kind, socket }: LxdDialect, { node, body }: MemberCertificate): NodeCommand =>
+const buildReloadTrustStoreCommand = ({ kind, socket }: LxdDialect, { node, body }: MemberCertificate): NodeCommand =>
   on(
     node,
     'curl',

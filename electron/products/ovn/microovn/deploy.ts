@@ -37,7 +37,7 @@ export function readMicroovnSettings({ settings }: LabRequest): {
   demo: boolean;
 } {
   return {
-    // Labs created by earlier versions have no such setting, and count as formed.
+    // A missing `form` setting counts as true, since older labs do not have it.
     form: settings['form'] !== false,
     electionTimer: Number(settings['electionTimer']),
     demo: settings['demo'] === true,
@@ -45,18 +45,18 @@ export function readMicroovnSettings({ settings }: LabRequest): {
 }
 
 /**
- * Plans the deploy of a MicroOVN lab, following MicroOVN's multi-node tutorial: bootstrap on the seed node, a token for
- * each other node, and a join on each. The workload ports and the health checks follow. The seed node is node-1, or an
+ * Plans the deploy of a MicroOVN lab, following MicroOVN's multi-node tutorial: a bootstrap on the seed node, then a
+ * token and a join for each other node. The workload ports and the health checks follow. The seed node is node-1, or an
  * existing member if an incomplete lab is being finished. Existing members are not changed.
  */
 export function planMicroovnDeploy(lab: OvnLab): readonly Step[] {
   const { request, subnets, image } = lab;
   const { form, demo } = readMicroovnSettings(request);
   const labNodes = listNodesToDeploy(request, lab.found).map((node) => getNodeAddresses(node, subnets));
-  const kind = microovnNodeKind(request, image);
+  const nodeKind = microovnNodeKind(request, image);
   const infrastructureSteps = [
-    ...imageAndNetworkSteps(request, subnets, 'microovn', kind),
-    nodesStep(request, labNodes, kind),
+    ...imageAndNetworkSteps(request, subnets, 'microovn', nodeKind),
+    nodesStep(request, labNodes, nodeKind),
     microovnReadyStep(labNodes),
   ];
   if (!form) return infrastructureSteps;
@@ -69,7 +69,7 @@ export function planMicroovnDeploy(lab: OvnLab): readonly Step[] {
   // the others in a second. The seed node counts as a member even before its bootstrap.
   const maxVoters = 3;
   const freeVoterSlots = Math.max(0, maxVoters - Math.max(1, members.size));
-  const waves = [joiningNodes.slice(0, freeVoterSlots), joiningNodes.slice(freeVoterSlots)];
+  const joinWaves = [joiningNodes.slice(0, freeVoterSlots), joiningNodes.slice(freeVoterSlots)];
   const tokenSteps = joiningNodes.map(({ node }) => microovnTokenStep(seedNode.node, node, !isNewCluster));
   // A new cluster gets its logical ports before the joins, so that ovn-northd processes the ports meanwhile. An
   // existing cluster gets them afterwards, because it may have no quorum until the joins are done.
@@ -81,7 +81,7 @@ export function planMicroovnDeploy(lab: OvnLab): readonly Step[] {
     ...(members.has(seedNode.node) ? [] : [bootstrapStep(seedNode.node)]),
     ...(isNewCluster ? [] : joiningNodes.flatMap(({ node }) => resetSteps(lab.view, node))),
     ...runConcurrently([...tokenSteps, ...portStepsBeforeJoins]),
-    ...waves.flatMap((wave) => runConcurrently(wave.map(({ node }) => microovnJoinStep(node)))),
+    ...joinWaves.flatMap((wave) => runConcurrently(wave.map(({ node }) => microovnJoinStep(node)))),
     ...runConcurrently([...portStepsAfterJoins, microovnWorkloadStep(request, labNodes)]),
     ...healthAndPacketSteps(lab, labNodes, demo, healthStep),
     ...exampleNetworkSteps(lab, 'microovn.', labNodes),
@@ -90,16 +90,15 @@ export function planMicroovnDeploy(lab: OvnLab): readonly Step[] {
 
 /**
  * Plans the reset of a node that was removed by force, before it joins again. Such a node still has its old state, and
- * its servers still vote in OVN's databases. The step kicks those servers out (`cluster/kick`), and resets the node. It
- * is only planned if there are servers to kick, because they prove that the node's data belongs to this cluster.
- * MicroOVN moves the data to a backup folder.
+ * its servers still vote in OVN's databases. The step kicks those servers out (`cluster/kick`), and resets the node,
+ * which moves its data to a backup folder. The step is only planned if there are servers to kick: they prove that the
+ * node's data belongs to this cluster.
  */
 function resetSteps(view: LabView | null, node: string): readonly Step[] {
-  const leavesByItself = false;
-  const kickCommands = view === null ? [] : buildMicroovnKickCommands(view, node, leavesByItself);
+  const kickCommands = view === null ? [] : buildMicroovnKickCommands(view, node, /* leavesByItself */ false);
   if (kickCommands.length === 0) return [];
   // Only a node that still has its cluster certificate has state to reset.
-  const reset = on(
+  const resetCommand = on(
     node,
     'sh',
     '-c',
@@ -107,7 +106,7 @@ function resetSteps(view: LabView | null, node: string): readonly Step[] {
   );
   const title = `Reset ${node}, which was removed from the cluster`;
   return [
-    commandsStep(`reset:${node}`, title, [[...kickCommands, reset, waitReady(node)]], {
+    commandsStep(`reset:${node}`, title, [[...kickCommands, resetCommand, waitReadyCommand(node)]], {
       timeout: 120_000,
       explainFailure: explainMicroovnError,
     }),
@@ -117,7 +116,7 @@ function resetSteps(view: LabView | null, node: string): readonly Step[] {
 /** A step that waits for the MicroOVN daemons of these nodes, which run even before there is a cluster. */
 export function microovnReadyStep(labNodes: readonly Pick<OvnNodeAddresses, 'node'>[]): Step {
   const idSuffix = labNodes.length === 1 ? `:${labNodes[0]?.node}` : '';
-  const chains = labNodes.map(({ node }) => [waitReady(node)]);
+  const chains = labNodes.map(({ node }) => [waitReadyCommand(node)]);
   return commandsStep(`ready${idSuffix}`, 'Wait for the daemons', chains, {
     timeout: 65_000,
     asNodesStart: true,
@@ -130,7 +129,7 @@ export function microovnReadyStep(labNodes: readonly Pick<OvnNodeAddresses, 'nod
  * daemon.
  */
 function bootstrapStep(node: string): Step {
-  const chain = [waitReady(node), on(node, 'microovn', 'cluster', 'bootstrap')];
+  const chain = [waitReadyCommand(node), on(node, 'microovn', 'cluster', 'bootstrap')];
   return commandsStep('bootstrap', `Bootstrap on ${node}`, [chain], {
     timeout: 180_000,
     runsWithPrevious: true,
@@ -138,14 +137,18 @@ function bootstrapStep(node: string): Step {
   });
 }
 
-const waitReady = (node: string): NodeCommand => on(node, 'microovn', 'waitready', '--timeout', '60');
+const waitReadyCommand = (node: string): NodeCommand => on(node, 'microovn', 'waitready', '--timeout', '60');
 
 /**
- * A step that creates a join token for `node` on the member `peer`.
+ * A step that creates a join token for `node`.
+ * @param existingMember the node that issues the token
  * @param mayHaveOldToken whether an earlier token for this name may still exist
  */
-export function microovnTokenStep(peer: string, node: string, mayHaveOldToken: boolean): CommandsStep {
-  const chain = [...(mayHaveOldToken ? [buildRevokeTokenCommand(peer, node)] : []), buildAddMemberCommand(peer, node)];
+export function microovnTokenStep(existingMember: string, node: string, mayHaveOldToken: boolean): CommandsStep {
+  const chain = [
+    ...(mayHaveOldToken ? [buildRevokeTokenCommand(existingMember, node)] : []),
+    buildAddMemberCommand(existingMember, node),
+  ];
   return commandsStep(`add:${node}`, `Create a token for ${node}`, [chain], {
     timeout: 120_000,
     explainFailure: explainMicroovnError,
@@ -160,27 +163,39 @@ export function microovnJoinStep(node: string, undo?: readonly NodeCommand[]): C
   });
 }
 
-/** With the setting `demo`, creates the logical switch ls0 with a port for each of these nodes. */
+/**
+ * With the setting `demo`, returns the step that creates the logical switch ls0, with a port for each of these nodes.
+ */
 export function microovnSwitchSteps(
   request: LabRequest,
-  peer: string,
+  existingMember: string,
   labNodes: readonly OvnNodeAddresses[],
 ): readonly CommandsStep[] {
   if (!readMicroovnSettings(request).demo) return [];
   const options = { timeout: 90_000, isTemporaryRefusal: hasNoLeader, explainFailure: explainMicroovnError };
-  return [commandsStep('switch', 'Create the logical ports', [[buildMicroovnSwitchCommand(peer, labNodes)]], options)];
+  return [
+    commandsStep(
+      'switch',
+      'Create the logical ports',
+      [[buildMicroovnSwitchCommand(existingMember, labNodes)]],
+      options,
+    ),
+  ];
 }
 
-/** Prepares these nodes for workloads. With the setting `demo`, also gives each one a workload for its port on ls0. */
+/**
+ * A step that prepares these nodes for workloads. With the setting `demo`, it also gives each node a workload for its
+ * port on ls0.
+ */
 export function microovnWorkloadStep(request: LabRequest, labNodes: readonly OvnNodeAddresses[]): CommandsStep {
-  const suffix = labNodes.length === 1 ? `:${labNodes[0]?.node}` : '';
+  const idSuffix = labNodes.length === 1 ? `:${labNodes[0]?.node}` : '';
   const { demo } = readMicroovnSettings(request);
   const chains = labNodes.map((labNode) => [
     buildMicroovnBridgeCommand(labNode, getDatapathType(request), demo),
     ...(demo ? [on(labNode.node, 'workload-ports')] : []),
   ]);
   const [id, title] = demo ? ['demo', 'Connect the workload ports'] : ['mtu', 'Set the MTU for workloads'];
-  return commandsStep(`${id}${suffix}`, title, chains, { timeout: 90_000, explainFailure: explainMicroovnError });
+  return commandsStep(`${id}${idSuffix}`, title, chains, { timeout: 90_000, explainFailure: explainMicroovnError });
 }
 
 /**
@@ -201,24 +216,20 @@ export function microovnNodeKind(request: LabRequest, image: string): NodeKind {
  */
 export function listMicroovnMembers({ found, view }: CurrentLabState): ReadonlySet<string> {
   const startedNodes = found.nodes.filter(({ state }) => state !== 'created').map(({ node }) => node);
-  const unresponsiveNodes = view?.nodes
-    .filter(({ name, answers }) => startedNodes.includes(name) && !answers.answers)
+  const unresponsiveNodes = (view?.nodes ?? [])
+    .filter(({ name, answers: observation }) => startedNodes.includes(name) && !observation.answers)
     .map(({ name }) => name);
   const hasJoined = (node: string) =>
     view?.databases.some(({ replicas }) => replicas.some((one) => one.node === node && one.kind !== 'none'));
-  // Unresponsive nodes are no obstacle if there is clearly no cluster: every node runs, and each one either has never
-  // responded, or responds but has not joined. A node that has never responded is probably not a member, because no
-  // database listens before the join. If this conclusion is wrong, `cluster bootstrap` fails by itself.
-  const isUnformed = view?.nodes.every(
-    ({ name, state, answers: observed }) =>
-      state === 'running' && (observed.observedAt === null || (observed.answers && !hasJoined(name))),
-  );
-  if (
-    unresponsiveNodes !== undefined &&
-    unresponsiveNodes.length > 0 &&
-    view?.members.length === 0 &&
-    isUnformed !== true
-  ) {
+  // Unresponsive nodes are no obstacle if there is clearly no cluster: every node runs, and has either never responded
+  // or not joined. No database listens before the join, so a node that has never responded is probably not a member. If
+  // that is wrong, `cluster bootstrap` fails by itself.
+  const isClearlyUnformed = view?.nodes.every(({ name, state, answers: observation }) => {
+    const hasNeverResponded = observation.observedAt === null;
+    return state === 'running' && (hasNeverResponded || (observation.answers && !hasJoined(name)));
+  });
+  const areNoMembersKnown = view?.members.length === 0;
+  if (unresponsiveNodes.length > 0 && areNoMembersKnown && isClearlyUnformed !== true) {
     throw new LabError(
       'source/silent',
       `${unresponsiveNodes.join(', ')} did not respond, so it is unknown whether there is a cluster.`,

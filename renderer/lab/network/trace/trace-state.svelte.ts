@@ -19,16 +19,17 @@ export interface CompletedTrace {
  * network or the set of broken tunnels changes, which a fingerprint of both detects.
  */
 export class TraceState {
-  // The ports that the user has chosen, or null for the default.
+  // The ports that the user has chosen, or null for the default. An empty destination means that the user types an
+  // address.
   #chosenFrom = $state<string | null>(null);
   #chosenTo = $state<string | null>(null);
-  #last = $state.raw<CompletedTrace | null>(null);
+  #lastResult = $state.raw<CompletedTrace | null>(null);
   #error = $state.raw<WireError | null>(null);
-  #running = $state.raw<{ readonly sends: boolean; readonly stop: AbortController } | null>(null);
-  readonly #fingerprint: string;
+  #runningTrace = $state.raw<{ readonly sends: boolean; readonly stop: AbortController } | null>(null);
+  readonly #liveFingerprint: string;
   /**
-   * Whether the user chose to evaluate only the rules, as if every port were bound to a chassis. The choice persists
-   * for later traces while the source port is unbound, because a normal trace would end at that port.
+   * Whether the user chose to evaluate only the rules, as if every port were bound to a chassis. While the source port
+   * is unbound, later traces inherit this choice, because a normal trace would end at that port.
    */
   #isRulesOnly = false;
 
@@ -52,7 +53,7 @@ export class TraceState {
     const downTunnelEnds = $derived(
       lab.liveView?.tunnels.flatMap(({ state, from, to }) => (state === 'down' ? [from, to] : [])).join(),
     );
-    this.#fingerprint = $derived(`${downTunnelEnds} ${northboundJson}`);
+    this.#liveFingerprint = $derived(`${downTunnelEnds} ${northboundJson}`);
   }
 
   /** The name of the source port, or empty if there is none. */
@@ -65,41 +66,43 @@ export class TraceState {
 
   /** The name of the destination port, or empty for a typed address. */
   get to(): string {
-    return this.#chosenTo === '' ? '' : resolveTraceEndpoint(this.endpoints.to, this.#chosenTo, this.from);
+    const usesTypedAddress = this.#chosenTo === '';
+    return usesTypedAddress ? '' : resolveTraceEndpoint(this.endpoints.to, this.#chosenTo, this.from);
   }
   set to(name: string) {
     this.#chosenTo = name;
   }
 
   get last(): CompletedTrace | null {
-    return this.#last;
+    return this.#lastResult;
   }
   /** Whether the network has changed since the last trace. */
   get isOutdated(): boolean {
-    return this.#last !== null && this.#last.fingerprint !== this.#fingerprint;
+    return this.#lastResult !== null && this.#lastResult.fingerprint !== this.#liveFingerprint;
   }
   /** The last trace, or null if there is none or it is outdated. */
   get current(): PacketTrace | null {
-    return this.isOutdated ? null : (this.#last?.trace ?? null);
+    return this.isOutdated ? null : (this.#lastResult?.trace ?? null);
   }
   get error(): WireError | null {
     return this.#error;
   }
-  /** The running trace, or null. `sends` tells whether the packet is also sent for real. */
+  /** The running trace, or null. */
   get running(): { readonly sends: boolean } | null {
-    return this.#running;
+    return this.#runningTrace;
   }
 
   /**
    * Traces the chosen packet through the current network, and cancels a trace that is still running.
-   * @param mode `send` also sends the packet for real, and `rules` treats all ports as bound
+   * @param mode `send` also sends the packet for real, and `rules` treats all ports as bound. Default: a normal
+   *   simulation
    */
   async run(mode?: 'send' | 'rules'): Promise<void> {
-    const sends = mode === 'send';
+    const sendsRealPacket = mode === 'send';
     const { lab, from, protocol, port } = this;
     const network = this.getLiveNetwork();
-    const fingerprint = this.#fingerprint;
-    const to = this.to || this.address.trim();
+    const fingerprint = this.#liveFingerprint;
+    const destination = this.to || this.address.trim();
     if (network === null) return;
     const sourcePort = network.ports.get(from);
     const isSourceUnbound = sourcePort?.kind === 'switch' && sourcePort.port.state === 'unbound';
@@ -109,29 +112,33 @@ export class TraceState {
     [this.#chosenFrom, this.#chosenTo] = [from, this.to];
     lab.past.returnToLive();
     lab.showCanvas('network');
-    const stop = new AbortController();
-    this.#running = { sends, stop };
+    const abortController = new AbortController();
+    this.#runningTrace = { sends: sendsRealPacket, stop: abortController };
     const packet = {
       from,
-      to,
+      to: destination,
       protocol,
       ...(protocol === 'icmp' || port === null ? {} : { port }),
-      ...(this.#isRulesOnly && !sends && { rules: true }),
+      ...(this.#isRulesOnly && !sendsRealPacket && { rules: true }),
     };
     try {
-      const trace = await lab.client.call('network.trace', { lab: lab.name, ...packet, send: sends }, stop.signal);
-      if (!stop.signal.aborted) this.#last = { trace, network, fingerprint };
+      const trace = await lab.client.call(
+        'network.trace',
+        { lab: lab.name, ...packet, send: sendsRealPacket },
+        abortController.signal,
+      );
+      if (!abortController.signal.aborted) this.#lastResult = { trace, network, fingerprint };
     } catch (error) {
-      if (!stop.signal.aborted) this.#error = toWireError(error);
+      if (!abortController.signal.aborted) this.#error = toWireError(error);
     }
-    if (!stop.signal.aborted) this.#running = null;
+    if (!abortController.signal.aborted) this.#runningTrace = null;
   }
 
   /** Cancels the running trace, and forgets the last result or error. */
   clear(): void {
-    this.#running?.stop.abort();
-    this.#running = null;
-    this.#last = null;
+    this.#runningTrace?.stop.abort();
+    this.#runningTrace = null;
+    this.#lastResult = null;
     this.#error = null;
   }
 }

@@ -87,8 +87,8 @@ function checkSource({ settings }: Pick<ActionRequest, 'settings'>): void {
 /**
  * Plans `demote` or `repoint`, which both give a node's servers a new source to replicate from. The steps are:
  * 1. For each of the node's servers that may have the only copy of a write, compare its rows with those of the source.
- * 2. For a demotion: stop northd if it has to move, hold the servers (make them read-only), and save the rows that the
- *    source lacks.
+ * 2. For a demotion: stop northd if it has to move, make the servers read-only, and save the rows that the source
+ *    lacks.
  * 3. Let the servers follow the source, start northd if it moves, and wait until the servers replicate.
  * @param isDemotion whether the node's active servers get the new source, rather than its backups
  */
@@ -118,22 +118,24 @@ function planSourceChange(request: NodeActionRequest, isDemotion: boolean): read
     requireRespondingServers(request, source.node, changedDatabases);
     assertNoReplicationCycle(view, node, changedDatabases, source.node);
   }
-  const sources = {
+  const sourcesByDatabase = {
     ...getCurrentSources(request, view, node),
     ...Object.fromEntries(changedDatabases.map(({ id }) => [id, source])),
   };
-  // Null if a database would have no active node, or several. northd runs beside the active Northbound.
-  const activeAfterChange = predictActiveNodes(request, view, changedDatabases, source);
+  // The active node of each database after the change. Null if a database would have none, or several. northd must run
+  // on the node of the active Northbound.
+  const activeNodesAfterChange = predictActiveNodes(request, view, changedDatabases, source);
   const givesUpNorthd = isDemotion && changedDatabases.some(({ id }) => id === 'nb');
   const northdMove =
-    givesUpNorthd && activeAfterChange !== null
-      ? planNorthdMove(view, activeAfterChange.nb, activeAfterChange.sb)
+    givesUpNorthd && activeNodesAfterChange !== null
+      ? planNorthdMove(view, activeNodesAfterChange.nb, activeNodesAfterChange.sb)
       : null;
-  const keepsNorthd = !givesUpNorthd && activeAfterChange !== null && activeAfterChange.nb.node === node;
+  const runsNorthdAfterChange =
+    !givesUpNorthd && activeNodesAfterChange !== null && activeNodesAfterChange.nb.node === node;
   const servers = changedDatabases.map((database) => ({ node, database }));
-  const settings = { source: source.node, database: String(request.settings['database']) };
-  // The node's server can have the only copy of a write if the database has no active server, or if the node's server
-  // is held read-only.
+  const consentSettings = { source: source.node, database: String(request.settings['database']) };
+  // The node's server can have the only copy of a write if the database has no active server, or if this server is an
+  // active one that was made read-only.
   const serversToCompare = servers.filter(
     ({ database }) =>
       listActiveNodes(view, database).length === 0 ||
@@ -148,7 +150,7 @@ function planSourceChange(request: NodeActionRequest, isDemotion: boolean): read
             view,
             serversToCompare,
             source.node,
-            getActionConsent('repoint', request, settings),
+            getActionConsent('repoint', request, consentSettings),
           ),
         ]),
     ...stopNorthdStep(northdMove?.stop ?? []),
@@ -159,15 +161,16 @@ function planSourceChange(request: NodeActionRequest, isDemotion: boolean): read
       [
         [
           ...changedDatabases.flatMap((database) => buildFollowCommands(view, node, database, source)),
-          saveRoles(node, sources, keepsNorthd ? activeAfterChange : null),
+          saveRoles(node, sourcesByDatabase, runsNorthdAfterChange ? activeNodesAfterChange : null),
         ],
       ],
-      // Once this step has had its effect, earlier steps are not undone. A cancellation is deferred until the wait.
+      // Once this step has had its effect, earlier steps are not undone. A cancellation only takes effect in the final
+      // `wait` step.
       { noWayBack: { mustFinish: true } },
     ),
     ...(northdMove === null
       ? []
-      : [commandsStep('start-northd', `Start northd on ${activeAfterChange?.nb.node}`, [northdMove.start])]),
+      : [commandsStep('start-northd', `Start northd on ${activeNodesAfterChange?.nb.node}`, [northdMove.start])]),
     {
       kind: 'wait',
       id: 'settled',
@@ -231,8 +234,8 @@ function assertNoReplicationCycle(
 }
 
 /**
- * Returns null once the node replicates from `source`, otherwise what is missing. A backup of a backup never counts as
- * in sync, so in that case only the connection is checked.
+ * Returns null once the node replicates from `source`, and otherwise what is missing. Being in sync is only required if
+ * the source is a reachable active server, since a backup of a backup never counts as in sync.
  */
 function describeUnfinishedChange(
   view: LabView,
@@ -247,9 +250,11 @@ function describeUnfinishedChange(
     if (replica.leads !== false) return `${short} on ${node} is still active`;
     if (replica.sync?.node !== source) return `${short} on ${node} replicates from ${replica.sync?.from ?? 'nowhere'}`;
     const sourceReplica = database.replicas.find((one) => one.node === source);
-    if (sourceReplica?.leads === true && sourceReplica.answers && sourceReplica.cut !== true) {
-      const missing = describeUnsyncedBackup(database, node);
-      if (missing !== null) return `${short} on ${node}: ${missing}`;
+    const isSourceActiveAndReachable =
+      sourceReplica?.leads === true && sourceReplica.answers && sourceReplica.cut !== true;
+    if (isSourceActiveAndReachable) {
+      const syncProblem = describeUnsyncedBackup(database, node);
+      if (syncProblem !== null) return `${short} on ${node}: ${syncProblem}`;
     }
   }
   return null;

@@ -24,8 +24,8 @@ import { waitForEffectStep, chooseControlNode } from './members.ts';
 const onlyWithHaproxy = { setting: 'address', is: 'haproxy' } as const;
 
 /**
- * The actions that replace HAProxy's health check with a weaker one and restore it. They show why a load balancer must
- * check for the active server.
+ * Two actions: one replaces HAProxy's health check with a weaker one, and the other restores it. They show why a load
+ * balancer must check for the promoted server.
  */
 export const balancerActions: readonly RecipeAction[] = [
   {
@@ -88,88 +88,96 @@ function assertHasBalancer({ request }: Pick<ActionRequest, 'request'>): void {
 
 const getSubnets = ({ subnets }: ActionRequest): OvnSubnets => ({ mgmt: '', underlay: '', ...subnets });
 
-const listMembers = (lab: ActionRequest): readonly string[] =>
-  excludeBalancer(lab.found)
+const listMembers = (actionRequest: ActionRequest): readonly string[] =>
+  excludeBalancer(actionRequest.found)
     .nodes.map(({ node }) => node)
     .toSorted();
 
-function reconfigureHaproxyStep(actionRequest: ActionRequest, title: string, check: ServerCheck): Step {
+function reconfigureHaproxyStep(actionRequest: ActionRequest, title: string, healthCheck: ServerCheck): Step {
   assertBalancerRunning(actionRequest.request, actionRequest.found);
   return configureHaproxyStep(
     title,
     listMembers(actionRequest),
     getSubnets(actionRequest),
     getPacemakerSettings(actionRequest.request),
-    { check, reload: true },
+    { check: healthCheck, reload: true },
   );
 }
 
 /** The name of HAProxy's backend for the Northbound. The actions only watch this one. */
 const northboundBackendName = haproxyBackends[0]?.name;
-const findBackend = ({ entities }: LabView) =>
+const findNorthboundBackend = ({ entities }: LabView) =>
   entities?.entities.find(({ kind, name }) => kind === 'backend' && name === northboundBackendName);
 
-const listServersUp = (view: LabView): readonly string[] => (findBackend(view)?.on ?? []).map(({ node }) => node);
+function listServersUp(view: LabView): readonly string[] {
+  const serversUp = findNorthboundBackend(view)?.on ?? [];
+  return serversUp.map(({ node }) => node);
+}
 
-/** Finds what HAProxy reports about one server: a text in `value`, and the `status` and last `check` in `parts`. */
+/**
+ * Finds what HAProxy reports about one server. The fact's `value` is a text for the user. Its `parts` hold the server's
+ * `status`, and the result of its last health `check`.
+ */
 const findServerFact = (view: LabView, node: string) =>
-  findBackend(view)?.facts.find(({ id, parts }) => id === 'server' && parts?.['node'] === node);
+  findNorthboundBackend(view)?.facts.find(({ id, parts }) => id === 'server' && parts?.['node'] === node);
 
 const describeServer = (view: LabView, node: string): string => findServerFact(view, node)?.value ?? 'not known';
 
 /**
- * Returns the result of the last health check of a server, e.g. `L4CON`, or its status in HAProxy before the first
- * check.
+ * Returns the result of a server's last health check, e.g. `L4CON`. Before the first check, returns what else HAProxy
+ * reports about the server.
  */
 const getLastCheck = (view: LabView, node: string): string =>
   findServerFact(view, node)?.parts?.['check'] ?? describeServer(view, node);
 
-/** Describes which servers are UP according to checks that only connect, with the result of each check. */
+/** Describes which servers HAProxy considers UP, with the result of each server's last health check. */
 function describeChecks(view: LabView, nodes: readonly string[]): string {
-  const [up, promoted] = [listServersUp(view), listPromotedNodes(view)];
+  const upNodes = listServersUp(view);
+  const promotedNodes = listPromotedNodes(view);
   const checks = nodes.map((node) => `${node} ${getLastCheck(view, node)}`).join(', ');
-  if (up.length <= 1) return `${up.length === 0 ? 'none' : `only ${up.join()}`} is UP: ${checks}`;
-  return `${formatList(up)} are UP, and ${promoted.length === 0 ? 'none' : formatList(promoted)} is promoted: ${checks}`;
+  if (upNodes.length <= 1) return `${upNodes.length === 0 ? 'none' : `only ${upNodes.join()}`} is UP: ${checks}`;
+  return `${formatList(upNodes)} are UP, and ${promotedNodes.length === 0 ? 'none' : formatList(promotedNodes)} is promoted: ${checks}`;
 }
 
 /**
- * Returns null if the last check of every server only connected (`L4OK`, `L4CON`, `L4TOUT`), and no server is about to
- * go down (`UP 1/2`). Otherwise describes the remaining servers.
+ * Describes the servers on which the check that only connects has not taken effect yet. Returns null if there are none.
  */
 function describePendingChecks(view: LabView, nodes: readonly string[]): string | null {
-  const pendingNodes = nodes.filter(
-    (node) =>
-      !getLastCheck(view, node).startsWith('L4') || findServerFact(view, node)?.parts?.['status']?.startsWith('UP 1/'),
-  );
+  // A check that only connects has a result such as `L4OK`, `L4CON` or `L4TOUT`.
+  const hasConnectResult = (node: string) => getLastCheck(view, node).startsWith('L4');
+  // A status such as `UP 1/2` means that one more failed check takes the server down.
+  const isGoingDown = (node: string) => findServerFact(view, node)?.parts?.['status']?.startsWith('UP 1/') === true;
+  const pendingNodes = nodes.filter((node) => !hasConnectResult(node) || isGoingDown(node));
   return pendingNodes.length === 0
     ? null
     : pendingNodes.map((node) => `${node}: ${describeServer(view, node)}`).join('; ');
 }
 
-/**
- * Returns null if the promoted server passed its last check (`L7OK`), otherwise its state. Other members are ignored.
- */
+/** Returns null if the promoted server passed its last health check (`L7OK`), and otherwise its state in HAProxy. */
 function describeFailedCheck(view: LabView): string | null {
   const [node = ''] = listPromotedNodes(view);
   return getLastCheck(view, node) === 'L7OK' ? null : `${node}: ${describeServer(view, node)}`;
 }
 
 /**
- * Builds the commands that write a value to the Northbound six times through the balancer, then remove it on the active
- * server. The address is passed as an argument, not as part of the script.
+ * Builds the commands that write a value to the Northbound six times through the balancer, then remove it on the
+ * promoted server. The address is passed as an argument, not as part of the script.
  */
 function buildSixWriteCommands(actionRequest: ActionRequest): readonly NodeCommand[] {
-  const { nb } = formatMasterRemotes(
+  const { nb: balancerRemote } = formatMasterRemotes(
     getMasterIp(getSubnets(actionRequest), getPacemakerSettings(actionRequest.request)),
     getPacemakerSettings(actionRequest.request),
   );
   const writeLoopScript =
     'for i in 1 2 3 4 5 6; do ovn-nbctl --db="$1" --timeout=5 set NB_Global . external_ids:check=$i && echo "$i written" || echo "$i refused"; done';
   const executingNode = chooseControlNode(actionRequest);
-  const active =
+  const promotedNode =
     actionRequest.view === null ? executingNode : (listPromotedNodes(actionRequest.view)[0] ?? executingNode);
   const cleanupArgs = '--db=unix:/var/run/ovn/ovnnb_db.sock --timeout=5 remove NB_Global . external_ids check'.split(
     ' ',
   );
-  return [on(executingNode, 'sh', '-c', writeLoopScript, 'sh', nb), on(active, 'ovn-nbctl', ...cleanupArgs)];
+  return [
+    on(executingNode, 'sh', '-c', writeLoopScript, 'sh', balancerRemote),
+    on(promotedNode, 'ovn-nbctl', ...cleanupArgs),
+  ];
 }

@@ -33,12 +33,11 @@ const QUICK_CALL_TIMEOUT_MS = 3000;
 /** How long another member may take to enable or disable a service. */
 const SERVICE_CHANGE_TIMEOUT_MS = 30_000;
 
-/**
- * The part of the `Daemon` that the handlers use. `requireMember` throws if this node is not a member, or was removed
- * by force. `requireMemberEvenIfRemoved` throws only in the first case.
- */
+/** The part of the `Daemon` that the handlers use. */
 interface ControlledDaemon {
+  /** Throws if this node is not a member, or was removed by force. */
   requireMember(): NodeMember;
+  /** Throws only if this node is not a member. */
   requireMemberEvenIfRemoved(): NodeMember;
   getReadiness(): ReadyResponse;
   bootstrapOrJoin(request: ControlRequest): Promise<void>;
@@ -47,10 +46,8 @@ interface ControlledDaemon {
 
 /**
  * Creates the handlers for the daemon's control socket, which serve the `microovn` command on this node. There is one
- * handler for each endpoint, and the messages of errors are MicroOVN's.
- * Most handlers use the cluster database of the local member. `database.ready()` returns its current contents, and
- * throws if it is unavailable. `database.change()` runs a transaction. Work that concerns another member is forwarded
- * to that member's daemon with `callMember`.
+ * handler for each endpoint, and the error messages are MicroOVN's. Work that concerns another member is forwarded to
+ * that member's daemon.
  */
 export function createControlHandlers(daemon: ControlledDaemon): ApiHandlers {
   const requireLocalMember = () => daemon.requireMember();
@@ -63,9 +60,8 @@ export function createControlHandlers(daemon: ControlledDaemon): ApiHandlers {
     'GET /core/1.0/cluster': () => listMembers(requireLocalMember()),
     'DELETE /core/1.0/cluster/:name': async ({ params, query }) => {
       const localMember = daemon.requireMemberEvenIfRemoved();
-      // True if the removed member is this node.
-      const hasLeft = await removeMember(localMember, params.name, query.force === 'true');
-      if (hasLeft) daemon.resetAndExit();
+      const hasThisNodeLeft = await removeMember(localMember, params.name, query.force === 'true');
+      if (hasThisNodeLeft) daemon.resetAndExit();
       return null;
     },
     'POST /core/1.0/tokens': async ({ body }) => ({ token: await issueToken(requireLocalMember(), body) }),
@@ -89,8 +85,8 @@ export function createControlHandlers(daemon: ControlledDaemon): ApiHandlers {
       const { config } = await localMember.database.ready();
       return localMember.pki.list(await localMember.certificateNames(), config.get(configKey.caAutoRenew) === 'yes');
     },
-    'PUT /1.0/certificates/:name': ({ params }) => reissue(requireLocalMember(), params.name),
-    'PUT /1.0/ca': ({ body }) => setAuthority(requireLocalMember(), body),
+    'PUT /1.0/certificates/:name': ({ params }) => reissueLocalCertificates(requireLocalMember(), params.name),
+    'PUT /1.0/ca': ({ body }) => replaceCertificateAuthority(requireLocalMember(), body),
     'GET /1.0/config': async ({ query }) => {
       const { config } = await requireLocalMember().database.ready();
       return { value: config.get(validateConfigKey(query.key)) ?? null };
@@ -111,8 +107,8 @@ export function createControlHandlers(daemon: ControlledDaemon): ApiHandlers {
     },
     'GET /1.0/ovsdb/schema/:database/active': async ({ params }) => {
       const localMember = requireLocalMember();
-      const centrals = listCentralAddresses(await localMember.database.ready());
-      return { version: await localMember.services.activeSchema(params.database, centrals) };
+      const centralAddresses = listCentralAddresses(await localMember.database.ready());
+      return { version: await localMember.services.activeSchema(params.database, centralAddresses) };
     },
     'GET /1.0/ovsdb/schema/:database/expected/all': async ({ params }) => {
       const localMember = requireLocalMember();
@@ -156,14 +152,14 @@ async function issueToken(
   localMember: NodeMember,
   body: { name: string; expireAfterSeconds: number },
 ): Promise<string> {
-  const { name, expireAfterSeconds: seconds } = body;
+  const { name, expireAfterSeconds: expireAfterSeconds } = body;
   const problem = findMemberNameProblem(name);
   if (problem !== null) throw new DaemonApiError(400, `Token name "${name}" is not a valid FQDN: ${problem}`);
   const secret = createTokenSecret();
   const now = Date.now();
-  // 0 means that the token never expires.
-  const expires = seconds === 0 ? 0 : Math.ceil(now + seconds * 1000);
-  const row = { name, secret_hash: secretHash(secret), expires };
+  // An expiry of 0, in the request as in the row, means that the token never expires.
+  const expiresAt = expireAfterSeconds === 0 ? 0 : Math.ceil(now + expireAfterSeconds * 1000);
+  const row = { name, secret_hash: secretHash(secret), expires: expiresAt };
   try {
     await localMember.database.transact([purgeTokens(now), { op: 'insert', table: 'Token', row }]);
   } catch (error) {
@@ -205,20 +201,20 @@ async function changeServiceOnTarget(
  * Reissues one certificate of this member, or those of all its enabled services. A failure is logged, and does not stop
  * the others.
  */
-async function reissue(
+async function reissueLocalCertificates(
   localMember: NodeMember,
-  requested: (typeof CERTIFICATE_NAMES)[number] | 'all',
+  requestedName: (typeof CERTIFICATE_NAMES)[number] | 'all',
 ): Promise<ReissueResult> {
   const enabledCertificates = await localMember.certificateNames();
-  if (requested !== 'all' && !enabledCertificates.includes(requested))
+  if (requestedName !== 'all' && !enabledCertificates.includes(requestedName))
     throw new DaemonApiError(
       400,
-      `can't issue certificate for service '${requested}', service is not enabled on this member, enabled services: ` +
+      `can't issue certificate for service '${requestedName}', service is not enabled on this member, enabled services: ` +
         enabledCertificates.join(', '),
     );
   const reissued: (typeof CERTIFICATE_NAMES)[number][] = [];
   const failed: (typeof CERTIFICATE_NAMES)[number][] = [];
-  for (const name of requested === 'all' ? enabledCertificates : [requested]) {
+  for (const name of requestedName === 'all' ? enabledCertificates : [requestedName]) {
     try {
       await localMember.reissue([name]);
       reissued.push(name);
@@ -233,10 +229,10 @@ async function reissue(
 /**
  * Replaces the cluster's CA (certificate authority), and reissues the certificates of all members. A member that fails
  * is reported in `errors`.
- * @param givenAuthority the user's own CA, or null to generate one. If it is invalid or already in use, nothing
- *   changes.
+ * @param givenAuthority the user's own CA, or null to generate one. If the user's CA is invalid or already in use,
+ *   nothing changes
  */
-async function setAuthority(
+async function replaceCertificateAuthority(
   localMember: NodeMember,
   givenAuthority: { certificate: string; key: string } | null,
 ): Promise<CaResult> {
@@ -253,7 +249,7 @@ async function setAuthority(
   const autoRenew = givenAuthority === null;
   await localMember.database.change(() => replaceAuthority(authority, autoRenew));
   const errors: string[] = [];
-  const hosts = await Promise.all(
+  const resultsByMember = await Promise.all(
     contents.members.map(async (memberRow) => {
       try {
         const { services } = await reissueOnMember(localMember, memberRow, authority.certificate);
@@ -264,17 +260,17 @@ async function setAuthority(
       }
     }),
   );
-  return { issued: true, hosts: hosts.flat(), errors };
+  return { issued: true, hosts: resultsByMember.flat(), errors };
 }
 
-/** Has a member, which may be this one, reissue all its certificates. `certificate` is that of the new CA. */
+/** Makes a member, which may be this one, reissue all its certificates from the new CA. */
 async function reissueOnMember(
   localMember: NodeMember,
   memberRow: ClusterMemberRow,
-  certificate: string,
+  caCertificate: string,
 ): Promise<PeerReissueResponse> {
-  if (memberRow.name === localMember.identity.name) return reissueAllCertificates(localMember, certificate);
-  const call = { method: 'PUT', path: '/core/internal/certificates', body: { certificate } } as const;
+  if (memberRow.name === localMember.identity.name) return reissueAllCertificates(localMember, caCertificate);
+  const call = { method: 'PUT', path: '/core/internal/certificates', body: { certificate: caCertificate } } as const;
   return (await localMember.callMember(memberRow.address, {
     ...call,
     connectTimeoutMs: QUICK_CALL_TIMEOUT_MS,
@@ -284,7 +280,8 @@ async function reissueOnMember(
 
 /** Whether a certificate is that of the cluster's CA. Also true if the cluster has no CA. */
 function isCurrentCaCertificate(certificate: string, contents: ClusterContents): boolean {
-  return fingerprint(certificate) === fingerprint(contents.config.get(configKey.caCertificate) ?? certificate);
+  const currentCertificate = contents.config.get(configKey.caCertificate);
+  return fingerprint(certificate) === fingerprint(currentCertificate ?? certificate);
 }
 
 function validateConfigKey(key: string): string {

@@ -9,29 +9,30 @@ const VOTE_TRANSFER_TIMEOUT_MS = 20_000;
 const PROBE_TIMEOUT_MS = 2000;
 
 /**
- * Prepares this member to leave, by waiting until the cluster database no longer needs its vote.
- * The member marks itself as `leaving`. The leader then assigns the roles as if this member were already gone, and this
- * function waits until those roles are in effect. For example, if one member remains, it has to become the voter. If
- * two remain, one of them has to give up its vote, because a cluster of two has only one voter.
- * @throws DaemonApiError `Found no voters to transfer leadership to` if no other member can take over, in which case
- *   this member stays
+ * Prepares the local member to leave, by waiting until the cluster database no longer needs its vote. The member marks
+ * itself as `leaving`, and the leader then assigns the roles as if the member were already gone. This function waits
+ * until those roles are in effect. For example, if one member remains, it has to become the voter. If two remain, one
+ * of them has to give up its vote, because a cluster of two has only one voter.
+ * @throws DaemonApiError `Found no voters to transfer leadership to` if no other member can take over. The local member
+ *   then stays
  */
-export async function transferVote(member: LocalMember): Promise<void> {
+export async function transferVote(localMember: LocalMember): Promise<void> {
   // Only a Raft server has a vote.
-  if (member.server.mode !== 'raft') return;
-  const { name } = member.identity;
-  const { database } = member;
+  if (localMember.server.mode !== 'raft') return;
+  const { name } = localMember.identity;
+  const { database } = localMember;
   const others = (await database.ready()).members.filter((other) => other.name !== name);
-  const responses = await Promise.all(others.map((other) => member.isResponsive(other, PROBE_TIMEOUT_MS)));
-  if (!responses.includes(true)) throw new DaemonApiError(500, NO_VOTERS_MESSAGE);
+  const responsiveFlags = await Promise.all(others.map((other) => localMember.isResponsive(other, PROBE_TIMEOUT_MS)));
+  if (!responsiveFlags.includes(true)) throw new DaemonApiError(500, NO_VOTERS_MESSAGE);
   let previousHeartbeat = 0;
-  await database.change((snapshot) => {
-    previousHeartbeat = member.getOwnRow(snapshot).lastHeartbeat;
+  await database.change((contents) => {
+    previousHeartbeat = localMember.getOwnRow(contents).lastHeartbeat;
     return [updateMember(name, { leaving: true })];
   });
   try {
+    // `waitFor` waits until its callback returns something other than null.
     await database.waitFor(
-      (current) => (isVoteTransferred(current, name, previousHeartbeat) ? true : null),
+      (currentContents) => (isVoteTransferred(currentContents, name, previousHeartbeat) ? true : null),
       VOTE_TRANSFER_TIMEOUT_MS,
       NO_VOTERS_MESSAGE,
     );
@@ -53,46 +54,47 @@ const NO_VOTERS_MESSAGE = 'Found no voters to transfer leadership to';
  *   newer one together with the new roles
  */
 function isVoteTransferred({ members }: ClusterContents, name: string, previousHeartbeat: number): boolean {
-  const staying = members.filter((other) => other.name !== name && !other.leaving);
+  const stayingMembers = members.filter((other) => other.name !== name && !other.leaving);
   const hasLeaderReassigned = members.some((other) => other.name === name && other.lastHeartbeat !== previousHeartbeat);
-  const hasRemainingVoter = staying.some(({ role }) => role === 'voter');
-  // `assignment` is the role that the leader wants, and `role` is the one in effect.
-  const areVotesAsAssigned = staying.every(({ role, assignment }) => (role === 'voter') === (assignment === 'voter'));
+  const hasRemainingVoter = stayingMembers.some(({ role }) => role === 'voter');
+  const areVotesAsAssigned = stayingMembers.every(
+    ({ role: actualRole, assignment: assignedRole }) => (actualRole === 'voter') === (assignedRole === 'voter'),
+  );
   return hasLeaderReassigned && hasRemainingVoter && areVotesAsAssigned;
 }
 
 /**
- * Removes a member from the MicroOVN cluster. There are three cases:
- * - This node was already removed by force while it was unreachable. It can only remove itself, which cleans it up.
- * - The member is this node, which transfers its vote and leaves.
- * - The member is another node, which is asked to do the same.
- * @param force whether to remove the member even if that fails. For an unresponsive member, its record and its vote are
- *   then removed, but not its OVN servers and its chassis.
+ * Removes the member with this name from the MicroOVN cluster. There are three cases:
+ * - This node was already removed by force while it was unreachable. It may only name itself, and is then cleaned up.
+ * - The name is that of this node, which transfers its vote and leaves.
+ * - The name is that of another node, which is told to transfer its vote and leave.
+ * @param force whether to remove the member even if it fails to do so. For an unresponsive member, its record and its
+ *   vote are then removed, but not its OVN servers and its chassis
  * @returns whether this node has left
  */
-export async function removeMember(member: LocalMember, name: string, force: boolean): Promise<boolean> {
-  const snapshot = await member.database.ready();
-  if (member.wasRemovedByForce) {
-    if (name !== member.identity.name) throw createForciblyRemovedError(member.identity.name);
-    await member.leave();
+export async function removeMember(localMember: LocalMember, name: string, force: boolean): Promise<boolean> {
+  const contents = await localMember.database.ready();
+  if (localMember.wasRemovedByForce) {
+    if (name !== localMember.identity.name) throw createForciblyRemovedError(localMember.identity.name);
+    await localMember.leave();
     return true;
   }
-  const target = snapshot.members.find((other) => other.name === name);
+  const target = contents.members.find((other) => other.name === name);
   if (target === undefined) throw new DaemonApiError(404, `No remote exists with the given name "${name}"`);
-  if (snapshot.members.length === 1) throw new DaemonApiError(400, 'Cannot leave a cluster with 1 members');
-  if (!snapshot.members.some((other) => other !== target && other.role !== 'PENDING'))
+  if (contents.members.length === 1) throw new DaemonApiError(400, 'Cannot leave a cluster with 1 members');
+  if (!contents.members.some((other) => other !== target && other.role !== 'PENDING'))
     throw new DaemonApiError(400, 'Cannot remove cluster members, there are no remaining non-pending members');
-  if (name === member.identity.name) {
-    await transferVote(member).catch((error: unknown) => {
+  if (name === localMember.identity.name) {
+    await transferVote(localMember).catch((error: unknown) => {
       if (!force) throw error;
       writeDaemonLog(`remove: ${name} by force: ${describeThrownValue(error)}`);
     });
-    await member.leave();
+    await localMember.leave();
     return true;
   }
   try {
     const path = '/core/internal/hooks/pre-remove';
-    await member.callMember(target.address, {
+    await localMember.callMember(target.address, {
       method: 'POST',
       path,
       connectTimeoutMs: 3000,
@@ -101,12 +103,13 @@ export async function removeMember(member: LocalMember, name: string, force: boo
   } catch (error) {
     if (!force) throw new DaemonApiError(500, describeThrownValue(error));
     writeDaemonLog(`remove: ${name} by force: ${describeThrownValue(error)}`);
-    await member.database.change(() => [deleteMember(name)]);
-    if (target.role === 'voter' && member.server.mode === 'raft') await member.server.kickMember(target.address);
+    await localMember.database.change(() => [deleteMember(name)]);
+    if (target.role === 'voter' && localMember.server.mode === 'raft')
+      await localMember.server.kickMember(target.address);
   }
   // Wait until this node sees that the record is gone.
-  await member.database.waitFor(
-    (current) => (current.members.some((other) => other.name === name) ? null : true),
+  await localMember.database.waitFor(
+    (currentContents) => (currentContents.members.some((other) => other.name === name) ? null : true),
     10_000,
     'context deadline exceeded',
   );
