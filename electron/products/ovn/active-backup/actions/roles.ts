@@ -134,13 +134,7 @@ function planSourceChange(request: NodeActionRequest, isDemotion: boolean): read
     !givesUpNorthd && activeNodesAfterChange !== null && activeNodesAfterChange.nb.node === node;
   const servers = changedDatabases.map((database) => ({ node, database }));
   const consentSettings = { source: source.node, database: String(request.settings['database']) };
-  // The node's server can have the only copy of a write if the database has no active server, or if this server is an
-  // active one that was made read-only.
-  const serversToCompare = servers.filter(
-    ({ database }) =>
-      listActiveNodes(view, database).length === 0 ||
-      isHeldReadOnly(findReplica(findOvnDatabaseView(view, database), node)),
-  );
+  const serversToCompare = servers.filter(({ database }) => mayHaveOnlyCopy(view, database, node));
   return [
     ...(serversToCompare.length === 0
       ? []
@@ -181,6 +175,17 @@ function planSourceChange(request: NodeActionRequest, isDemotion: boolean): read
       script: syncStatusCommands(node),
     },
   ];
+}
+
+/**
+ * Whether a node's server may have the only copy of a write: the database has no active server, or this server is held
+ * read-only.
+ */
+function mayHaveOnlyCopy(view: LabView, database: OvnDatabase, node: string): boolean {
+  return (
+    listActiveNodes(view, database).length === 0 ||
+    isHeldReadOnly(findReplica(findOvnDatabaseView(view, database), node))
+  );
 }
 
 /**
