@@ -22,9 +22,9 @@ export const derTag = {
 } as const;
 
 /** Encodes one DER element: tag, definite length, contents. */
-export function der(type: number, ...contents: readonly Uint8Array[]): Uint8Array {
+export function der(tag: number, ...contents: readonly Uint8Array[]): Uint8Array {
   const body = contents.flatMap((part) => [...part]);
-  return Uint8Array.from([type, ...encodeLength(body.length), ...body]);
+  return Uint8Array.from([tag, ...encodeLength(body.length), ...body]);
 }
 
 /** A length below 128 is one byte. Any other is 0x80 plus the number of bytes that follow, and then those bytes. */
@@ -42,8 +42,8 @@ export function derSequence(...contents: readonly Uint8Array[]): Uint8Array {
 /** Encodes an object identifier. @param dotted e.g. `2.5.4.3` */
 export function derOid(dotted: string): Uint8Array {
   const [first = 0, second = 0, ...rest] = dotted.split('.').map(Number);
-  // The first two numbers share one byte. Each other is written in base 128, with the top bit set in all but its last
-  // byte.
+  // The first two numbers share one byte. Every further number is written in base 128, with the top bit set in all but
+  // its last byte.
   const bytes = [first * 40 + second];
   for (const arc of rest) {
     const groups = [arc % 128];
@@ -59,23 +59,24 @@ export function derOid(dotted: string): Uint8Array {
  *   others
  */
 export function derUnsigned(magnitude: Uint8Array): Uint8Array {
-  const first = magnitude.findIndex((byte) => byte !== 0);
-  const significant = first === -1 ? new Uint8Array(0) : magnitude.subarray(first);
+  const firstNonZeroIndex = magnitude.findIndex((byte) => byte !== 0);
+  const isZero = firstNonZeroIndex === -1;
+  const significant = isZero ? new Uint8Array(0) : magnitude.subarray(firstNonZeroIndex);
   // The first bit is the sign, so a leading zero byte keeps the number positive. The number 0 consists of only that
   // byte.
-  const isPadded = (significant[0] ?? 0x80) >= 0x80;
-  return der(derTag.integer, new Uint8Array(isPadded ? 1 : 0), significant);
+  const needsZeroByte = isZero || (significant[0] ?? 0) >= 0x80;
+  return der(derTag.integer, new Uint8Array(needsZeroByte ? 1 : 0), significant);
 }
 
-/** Encodes a bit string. @param unused number of unused bits in the last byte */
-export function derBitString(bytes: Uint8Array, unused = 0): Uint8Array {
-  return der(derTag.bitString, Uint8Array.from([unused]), bytes);
+/** Encodes a bit string. @param unusedBits how many bits of the last byte are padding */
+export function derBitString(bytes: Uint8Array, unusedBits = 0): Uint8Array {
+  return der(derTag.bitString, Uint8Array.from([unusedBits]), bytes);
 }
 
 /** Encodes a time as RFC 5280 section 4.1.2.5 requires: UTCTime up to 2049, GeneralizedTime after. */
-export function derTime(at: Date): Uint8Array {
+export function derTime(time: Date): Uint8Array {
   // E.g. `20270103120000Z`. UTCTime leaves out the century.
-  const digits = at.toISOString().replace(/[-:T]|\.\d+/g, '');
+  const digits = time.toISOString().replace(/[-:T]|\.\d+/g, '');
   const ascii = Uint8Array.from(digits, (digit) => digit.charCodeAt(0));
-  return at.getUTCFullYear() < 2050 ? der(derTag.utcTime, ascii.subarray(2)) : der(derTag.generalizedTime, ascii);
+  return time.getUTCFullYear() < 2050 ? der(derTag.utcTime, ascii.subarray(2)) : der(derTag.generalizedTime, ascii);
 }

@@ -3,11 +3,11 @@ import type { WriteEffect } from '../../shared/model/incident.ts';
 import type { ResultKind, RunStop } from '../../shared/model/result.ts';
 import { formatCountWithNoun } from '../lib/format.ts';
 
-const faultTitles: Readonly<Record<DrillFault, (what: string) => string>> = {
-  kill: (what) => `Kill ${what}`,
-  pause: (what) => `Pause ${what}`,
-  cut: (what) => `Disconnect ${what}`,
-  process: (what) => `Kill the server of ${what}`,
+const faultTitles: Readonly<Record<DrillFault, (target: string) => string>> = {
+  kill: (target) => `Kill ${target}`,
+  pause: (target) => `Pause ${target}`,
+  cut: (target) => `Disconnect ${target}`,
+  process: (target) => `Kill the server of ${target}`,
 };
 
 const writeEffects: Readonly<Record<WriteEffect, string>> = {
@@ -21,15 +21,14 @@ const writeEffects: Readonly<Record<WriteEffect, string>> = {
 };
 
 /**
- * The texts of the Results page. The sentences that the command line also prints are in `shared/`. A key `lead` is the
- * introductory text of a result, and `figures` has the labels of its key numbers.
+ * The texts of the Results page. The sentences that the command line also prints are in `shared/`. For each kind of
+ * result, `lead` is its introductory text, and `figures` has the labels of its main numbers.
  */
 export const resultWords = {
   title: 'Results',
   palette: {
     all: 'Show the results of all labs',
     of: (lab: string) => `Show the results of ${lab}`,
-    /** Further search terms that find these entries in the command palette. */
     also: 'compare drills, experiment reports, proof, proofs',
   },
   kinds: {
@@ -77,7 +76,6 @@ export const resultWords = {
   },
   again: 'Run again…',
   onlyFigures: 'Only these figures are left. An earlier version of Quorate kept no more, or the report was damaged.',
-  /** The texts for a run that ended early. */
   stop: {
     title: (kind: string, how: RunStop['how']) => `The ${kind.toLowerCase()} ${how === 'failed' ? how : `was ${how}`}`,
     killed: 'The Quorate process exited before the run had finished.',
@@ -85,7 +83,7 @@ export const resultWords = {
   },
   steps: 'Steps and their commands',
   failedStep: 'failed',
-  /** The table of runs of the same test. `own` labels the run whose result is open. */
+  /** The table of runs of the same test. */
   before: { title: 'The same test before', run: 'Run', differs: 'What differs', own: 'This one' },
   compare: { open: 'Compare…', back: 'Back to the result', other: 'Compare with' },
   noValue: '–',

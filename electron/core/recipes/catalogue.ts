@@ -3,7 +3,10 @@ import type { LabRequest, RequestInput } from '../../../shared/model/request.ts'
 import type { NodeSpec } from '../../engines/specs.ts';
 import type { Recipe } from './recipe.ts';
 
-/** The recipes that can be deployed by name. A `Map` is a catalogue of recipes that are all compiled in. */
+/**
+ * The recipes that can be deployed by name. A plain `Map` fits this interface, and serves if there are only built-in
+ * recipes.
+ */
 export interface Catalogue<R = Recipe> {
   /** Returns the recipe that a new lab gets. For an existing lab, use {@link getLabRecipe}. */
   get(name: string): R | undefined;
@@ -79,17 +82,17 @@ export function findLabRecipe<R extends Pick<Recipe, 'version'>>(
 }
 
 /**
- * Returns a view of the catalogue for reading one file in the directory `base`. That file can refer to a recipe as
- * `./folder`.
+ * Returns a catalogue with the same recipes, for reading one file in `baseDirectory`. That file can refer to a recipe
+ * as `./folder`.
  */
-export function withBaseDirectory<R>(recipes: Catalogue<R>, base: string): Catalogue<R> {
-  let cached: readonly R[] | undefined;
+export function withBaseDirectory<R>(recipes: Catalogue<R>, baseDirectory: string): Catalogue<R> {
+  let cachedRecipes: readonly R[] | undefined;
   return {
     get: (name) => recipes.get(name),
     keys: () => recipes.keys(),
     // Cached, because a walkthrough calls this for each of its lines.
-    values: () => (cached ??= [...recipes.values()]),
+    values: () => (cachedRecipes ??= [...recipes.values()]),
     folders: recipes.folders,
-    base,
+    base: baseDirectory,
   };
 }

@@ -11,17 +11,17 @@ import { createSocketStream, type SocketInput, type SocketListener } from './byt
 /** A connection to a Unix socket in a node. */
 export interface NodeSocket extends TextStream {
   /**
-   * Fires when a process listens on the path. From then on, a missing response is not the fault of the engine or the
-   * relay.
+   * Fires when a process listens on the path. If a response is missing after that, the process is to blame, and not the
+   * engine or the relay.
    */
   onListening(listener: () => void): void;
   /** Fires if nothing listens on the path yet. The relay retries until something does. */
   onAbsent(listener: () => void): void;
   /**
-   * @param listener gets each text, and in `at` the time at which it arrived in the node. `at` is null except for
-   *   `peer:` paths
+   * Registers a listener for each text. `arrivedAt` is when the text arrived in the node; only `peer:` paths provide
+   * it.
    */
-  onText(listener: (text: string, at?: Millis | null) => void): void;
+  onText(listener: (text: string, arrivedAt?: Millis | null) => void): void;
 }
 
 /**
@@ -31,8 +31,8 @@ export interface NodeSocket extends TextStream {
 export interface RequestOnDisconnect {
   readonly text: string;
   /**
-   * The `peer:` paths to which the request is sent in turn, until a response contains the text `done` and does not
-   * contain the text `refused` (the two fields below).
+   * The `peer:` paths to which the request is sent in turn, until a response contains `successText` but not
+   * `errorText`.
    */
   readonly paths: readonly string[];
   readonly done: string;
@@ -40,6 +40,20 @@ export interface RequestOnDisconnect {
 }
 
 const newlineByte = 10;
+
+/** The types of frames. `hello` and `requestOnDisconnect` belong to no connection. */
+const frameType = {
+  hello: 'H',
+  open: 'O',
+  listening: 'L',
+  absent: 'A',
+  data: 'D',
+  timestampedData: 'T',
+  close: 'C',
+  requestOnDisconnect: 'W',
+} as const;
+type FrameType = (typeof frameType)[keyof typeof frameType];
+const noConnectionId = 0;
 
 /** How long the relay has to send its hello frame. The relay waits equally long for the reply. */
 const helloTimeoutMs = 15_000;
@@ -58,7 +72,7 @@ export class NodeSockets {
   #relay: AttachedProcess | null = null;
   #isStartingRelay = false;
   #isClosed = false;
-  #requestOnDisconnect = '';
+  #encodedRequestOnDisconnect = '';
   #stopWaitingForHello: () => void = () => {};
   /**
    * The offset that converts the node's uptime into this process's clock. Transit delay only ever increases a measured
@@ -79,12 +93,12 @@ export class NodeSockets {
     const encoder = new TextEncoder();
     const decoder = new TextDecoder();
     let closeReason: string | null = null;
-    let onText: (text: string, at?: Millis | null) => void = () => {};
+    let onText: (text: string, arrivedAt?: Millis | null) => void = () => {};
     let onListening = () => {};
     let onAbsent = () => {};
     const closeListeners: ((reason: string) => void)[] = [];
     const input = this.#connect(path, {
-      data: (bytes, at) => onText(decoder.decode(bytes, { stream: true }), at),
+      data: (bytes, arrivedAt) => onText(decoder.decode(bytes, { stream: true }), arrivedAt),
       onListening: () => onListening(),
       onAbsent: () => onAbsent(),
       close: (reason) => {
@@ -108,16 +122,16 @@ export class NodeSockets {
   /**
    * Opens a socket as a Node.js stream, for `http`, `tls` and `ws`.
    * @param path the path of a Unix socket, `tcp:ADDRESS:PORT` with an address of the node itself, or `file:PATH`
-   * @param onArrival called before each chunk with, for `peer:` paths, the time at which it arrived in the node
+   * @param onArrival called before each chunk, with the time at which it arrived in the node if the path provides that
    * @returns a stream that fails with LabError 'source/silent' if nothing listens or the connection breaks
    */
-  stream(path: string, onArrival: (at: Millis | null) => void = () => {}): Duplex {
+  stream(path: string, onArrival: (arrivedAt: Millis | null) => void = () => {}): Duplex {
     return createSocketStream(path, (listener) =>
       this.#connect(path, {
         ...listener,
-        data: (bytes, at) => {
-          onArrival(at);
-          listener.data(bytes, at);
+        data: (bytes, arrivedAt) => {
+          onArrival(arrivedAt);
+          listener.data(bytes, arrivedAt);
         },
       }),
     );
@@ -125,16 +139,16 @@ export class NodeSockets {
 
   /** Sets the request that the relay sends if this process exits without calling {@link close}. Null clears it. */
   setRequestOnDisconnect(request: RequestOnDisconnect | null): void {
-    this.#requestOnDisconnect =
+    this.#encodedRequestOnDisconnect =
       request === null ? '' : [request.text, request.done, request.refused, ...request.paths].join('\n');
-    this.#send('W', 0, new TextEncoder().encode(this.#requestOnDisconnect));
+    this.#sendRequestOnDisconnect();
   }
 
   /**
    * Receives all data from a path, with the time at which it arrived in the node.
    * @returns a function that stops listening
    */
-  listen(path: string, onBytes: (bytes: Uint8Array, at: Millis | null) => void): () => void {
+  listen(path: string, onBytes: (bytes: Uint8Array, arrivedAt: Millis | null) => void): () => void {
     const input = this.#connect(path, { data: onBytes, onAbsent: () => undefined, close: () => undefined });
     return () => input.close();
   }
@@ -143,7 +157,7 @@ export class NodeSockets {
   close(): void {
     this.#isClosed = true;
     this.#stopWaitingForHello();
-    if (this.#requestOnDisconnect !== '') this.setRequestOnDisconnect(null);
+    if (this.#encodedRequestOnDisconnect !== '') this.setRequestOnDisconnect(null);
     this.#relay?.endInput();
     for (const connection of [...this.#connections.values()]) connection.close('closed');
   }
@@ -159,22 +173,24 @@ export class NodeSockets {
       listener.close(reason);
     };
     this.#connections.set(id, { ...listener, close: end });
-    /** Data written before the relay was ready; null afterwards. */
-    let unsent: Uint8Array[] | null = [];
+    /** Data that was written before the connection was opened in the relay. */
+    let unsent: Uint8Array[] = [];
+    let isOpenInRelay = false;
     this.#whenRelayReady(() => {
       if (isClosed) return;
-      this.#send('O', id, new TextEncoder().encode(path));
-      for (const bytes of unsent ?? []) this.#send('D', id, bytes);
-      unsent = null;
+      this.#send(frameType.open, id, new TextEncoder().encode(path));
+      for (const bytes of unsent) this.#send(frameType.data, id, bytes);
+      unsent = [];
+      isOpenInRelay = true;
     }, end);
     return {
       write: (bytes) => {
         if (isClosed) return;
-        if (unsent === null) this.#send('D', id, bytes);
+        if (isOpenInRelay) this.#send(frameType.data, id, bytes);
         else unsent.push(bytes);
       },
       close: () => {
-        if (!isClosed && unsent === null) this.#send('C', id, new Uint8Array(0));
+        if (!isClosed && isOpenInRelay) this.#send(frameType.close, id, new Uint8Array(0));
         end('closed');
       },
     };
@@ -205,7 +221,7 @@ export class NodeSockets {
       const timeoutMessage = `the relay has not responded within ${timeoutMs / 1000} s`;
       this.#stopWaitingForHello = nodeTimers.after(timeoutMs, () => this.#handleStartFailure(timeoutMessage));
       const reader = new FrameReader((type, id, bytes) => this.#handleFrame(type, id, bytes));
-      if (this.#requestOnDisconnect !== '') this.#send('W', 0, new TextEncoder().encode(this.#requestOnDisconnect));
+      if (this.#encodedRequestOnDisconnect !== '') this.#sendRequestOnDisconnect();
       let stderrTail = '';
       const decoder = new TextDecoder();
       attached.onError((bytes) => (stderrTail = (stderrTail + decoder.decode(bytes)).slice(-500)));
@@ -233,16 +249,17 @@ export class NodeSockets {
     for (const connection of [...this.#connections.values()]) connection.close(reason);
   }
 
-  /**
-   * Sends a frame: `O` open, `D` data, `C` close, `H` hello, `W` set the request that is sent on disconnect. `H` and
-   * `W` belong to no connection, and have the id 0.
-   */
-  #send(type: 'O' | 'D' | 'C' | 'H' | 'W', id: number, bytes: Uint8Array): void {
+  #sendRequestOnDisconnect(): void {
+    const bytes = new TextEncoder().encode(this.#encodedRequestOnDisconnect);
+    this.#send(frameType.requestOnDisconnect, noConnectionId, bytes);
+  }
+
+  #send(type: FrameType, id: number, bytes: Uint8Array): void {
     this.#relay?.write(encodeFrame(type, id, bytes));
   }
 
   /** Delivers timestamped data, whose first line is the node's uptime in milliseconds. */
-  #receiveTimed(connection: SocketListener, bytes: Uint8Array): void {
+  #deliverTimestampedData(connection: SocketListener, bytes: Uint8Array): void {
     const newlineIndex = bytes.indexOf(newlineByte);
     const uptimeMs = Number(new TextDecoder().decode(bytes.subarray(0, newlineIndex)));
     this.#clockOffsetMs = Math.min(this.#clockOffsetMs, Date.now() - uptimeMs);
@@ -250,8 +267,8 @@ export class NodeSockets {
   }
 
   /**
-   * Handles a relay that sent no valid frame. An engine that cannot start it prints the reason instead, e.g.
-   * `OCI runtime exec failed`.
+   * Handles a relay that sent no valid frame. If the engine cannot start the relay, it prints the reason instead of
+   * frames, e.g. `OCI runtime exec failed`.
    */
   #handleStartFailure(reason: string): void {
     const attached = this.#relay;
@@ -261,18 +278,19 @@ export class NodeSockets {
   }
 
   /**
-   * Handles a frame: `H` hello, `D` data, `T` timestamped data, `L` listening, `A` absent; any other closes the socket.
+   * Handles a frame from the relay. A frame of any other type than these closes its connection, with the payload as the
+   * reason.
    */
   #handleFrame(type: string, id: number, bytes: Uint8Array): void {
     this.#stopWaitingForHello();
     // Replying to the hello shows the relay that its stdin works.
-    if (type === 'H') return this.#send('H', 0, new Uint8Array(0));
+    if (type === frameType.hello) return this.#send(frameType.hello, noConnectionId, new Uint8Array(0));
     const connection = this.#connections.get(id);
     if (connection === undefined) return;
-    if (type === 'D') connection.data(bytes, null);
-    else if (type === 'T') this.#receiveTimed(connection, bytes);
-    else if (type === 'L') connection.onListening?.();
-    else if (type === 'A') connection.onAbsent();
+    if (type === frameType.data) connection.data(bytes, null);
+    else if (type === frameType.timestampedData) this.#deliverTimestampedData(connection, bytes);
+    else if (type === frameType.listening) connection.onListening?.();
+    else if (type === frameType.absent) connection.onAbsent();
     else connection.close(new TextDecoder().decode(bytes));
   }
 }

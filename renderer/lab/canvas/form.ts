@@ -4,7 +4,7 @@
  */
 export type NodeForm = 'card' | 'small' | 'tile' | 'cell';
 
-/** A width and a height, in CSS pixels or world units. */
+/** A width and a height, in CSS pixels or in world units. A world unit is one CSS pixel at a zoom of 100 %. */
 export interface BoxSize {
   readonly width: number;
   readonly height: number;
@@ -18,10 +18,7 @@ export const formBox: Readonly<Record<NodeForm, BoxSize>> = {
   cell: { width: 14, height: 14 },
 };
 
-/**
- * The pitch of each form: the distance between the centres of neighbours, in world units (1 unit is 1 px at a zoom of
- * 100 %).
- */
+/** The pitch of each form: the distance between the centres of neighbours, in world units. */
 export const formPitch: Readonly<Record<NodeForm, BoxSize>> = {
   card: { width: 372, height: 208 },
   small: { width: 232, height: 148 },
@@ -50,16 +47,16 @@ export const getMinFormWidth = (form: NodeForm): number => minSize[form].width;
 /** Returns the minimum gap between neighbours of a form, in CSS pixels. */
 export const getFormGap = (form: NodeForm): number => minGap[form];
 
-/** The part of `sideMargin` that always stays free, in CSS pixels. */
+/** How much of the left and right margins together stays free at any zoom, in CSS pixels. */
 const edgeGapPx = 24;
-const forms = ['card', 'small', 'tile', 'cell'] as const;
+const formsByDetail = ['card', 'small', 'tile', 'cell'] as const;
 
 /** Maximum number of nodes for each form. */
 const maxNodes: Readonly<Record<NodeForm, number>> = { card: 6, small: 24, tile: 80, cell: Infinity };
 
 /** Lists the forms allowed for this number of nodes, from most to least detail. */
-export function listAllowedForms(count: number): readonly NodeForm[] {
-  return forms.filter((form) => count <= maxNodes[form]);
+export function listAllowedForms(nodeCount: number): readonly NodeForm[] {
+  return formsByDetail.filter((form) => nodeCount <= maxNodes[form]);
 }
 
 /**
@@ -71,7 +68,7 @@ export function listAllowedForms(count: number): readonly NodeForm[] {
 export function chooseNodeForm(pitch: BoxSize, zoom: number): NodeForm {
   const width = pitch.width * zoom;
   const height = pitch.height * zoom;
-  for (const form of forms) {
+  for (const form of formsByDetail) {
     if (width >= minSize[form].width + minGap[form] && height >= minSize[form].height) return form;
   }
   return 'cell';
@@ -80,16 +77,16 @@ export function chooseNodeForm(pitch: BoxSize, zoom: number): NodeForm {
 /**
  * Returns the size of a node on the screen in CSS pixels. It may be narrower than the form, to leave a gap to its
  * neighbours and to the edge of the layout.
- * @param layout the form that the layout was spaced for, and that spacing
+ * @param layout the form that the layout was spaced for, and its pitch
  */
 export function getNodeScreenSize(
   form: NodeForm,
   layout: { readonly baseForm: NodeForm; readonly spacePerNode: BoxSize },
   zoom: number,
 ): BoxSize {
-  const box = formBox[form];
+  const fullSize = formBox[form];
   const maxWidthForGap = layout.spacePerNode.width * zoom - minGap[form];
-  const maxWidthForMargin = form === layout.baseForm ? (box.width + 2 * sideMargin) * zoom - edgeGapPx : Infinity;
-  const width = Math.max(minSize[form].width, Math.min(box.width, maxWidthForGap, maxWidthForMargin));
-  return { width: Math.round(width), height: box.height };
+  const maxWidthForMargin = form === layout.baseForm ? (fullSize.width + 2 * sideMargin) * zoom - edgeGapPx : Infinity;
+  const width = Math.max(minSize[form].width, Math.min(fullSize.width, maxWidthForGap, maxWidthForMargin));
+  return { width: Math.round(width), height: fullSize.height };
 }

@@ -10,8 +10,8 @@
   import Plot from '../../results/experiment/plot.svelte';
 
   /**
-   * The card beside the canvas that shows an experiment: its verdict, the counts of writes by result, the findings, and
-   * a plot of the writes over time.
+   * The panel beside the canvas that shows an experiment: its verdict, the counts of writes by result, the findings,
+   * and a plot of the writes over time.
    */
   interface Props {
     run: RunView;
@@ -32,7 +32,9 @@
     if (run.state === 'undoing') return words.puttingBack;
     return run.error === undefined ? words.cancelled : words.failed;
   });
-  const results = ['acknowledged', 'refused', 'unknown', 'lost'] as const;
+  const haveWritesBegun = $derived(view.at !== null);
+  const axisDurationMs = $derived(isBusy ? (Math.floor(view.duration / axisStepMs) + 1) * axisStepMs : minAxisMs);
+  const writeResults = ['acknowledged', 'refused', 'unknown', 'lost'] as const;
 </script>
 
 <ConductedPanel {run} {lab} {title} subtitle={words.writes(view.database)} texts={words} {onClose}>
@@ -41,20 +43,20 @@
     <div class="result" aria-live="polite">
       {#if view.verdict !== null}<Outcome {view} />{/if}
     </div>
-    {#if view.at !== null}
+    {#if haveWritesBegun}
       <dl>
-        {#each results as result (result)}
-          {@const number = view.writes[result]}
+        {#each writeResults as result (result)}
+          {@const count = view.writes[result]}
           <div>
             <dt class="sub t12">{words.results[result]}</dt>
-            <dd class:c-danger={result === 'lost' && (number ?? 0) > 0}>{number ?? '?'}</dd>
+            <dd class:c-danger={result === 'lost' && (count ?? 0) > 0}>{count ?? '?'}</dd>
           </div>
         {/each}
       </dl>
     {/if}
     <Findings experiment={view} />
-    {#if view.at !== null}
-      <Plot {view} minDurationMs={isBusy ? (Math.floor(view.duration / axisStepMs) + 1) * axisStepMs : minAxisMs} />
+    {#if haveWritesBegun}
+      <Plot {view} minDurationMs={axisDurationMs} />
     {/if}
   </div>
 </ConductedPanel>

@@ -24,21 +24,22 @@
   interface Props {
     from: string;
     to: string;
-    /** The link's existing fault, if any, from which the form is prefilled. */
-    present: FaultyLink | undefined;
+    /** If the link has a fault, the form is prefilled from it. */
+    existingFault: FaultyLink | undefined;
   }
-  let { from, to, present }: Props = $props();
+  let { from, to, existingFault }: Props = $props();
 
   const lab = getLab();
   const shell = getShell();
-  const links = getLinks();
-  const { form: words, scope } = labWords.links;
+  const linkFaultState = getLinks();
+  const { form: words, scope: scopeWords } = labWords.links;
   const failure = new InlineFailure();
   const networks = $derived(lab.liveView === null ? [] : listSharedNetworks(lab.liveView, [from, to]));
-  // The form is prefilled only once. `present.limitedToNetworks` has the titles of the networks to which the fault is
-  // limited, while the form identifies a network by its role.
+  // The form is prefilled only once. The fault names its network by title, and the form by role.
   const form = $state(
-    untrack(() => createLinkForm(present, networks.find(({ title }) => title === present?.limitedToNetworks[0])?.role)),
+    untrack(() =>
+      createLinkForm(existingFault, networks.find(({ title }) => title === existingFault?.limitedToNetworks[0])?.role),
+    ),
   );
   const validationError = $derived(findLinkFormError(form));
   const request = $derived(parseLinkForm(form, from, to));
@@ -46,31 +47,31 @@
   let firstInput = $state<HTMLElement | null>(null);
 
   $effect(() => {
-    if (!links.wantsFocus || firstInput === null) return;
-    links.wantsFocus = false;
+    if (!linkFaultState.wantsFocus || firstInput === null) return;
+    linkFaultState.wantsFocus = false;
     firstInput.focus();
   });
 
   /** Asks for confirmation, with a forecast of the fault's effect, and then injects the fault. */
   async function submit(event: SubmitEvent): Promise<void> {
     event.preventDefault();
-    if (lab.liveView === null || validationError !== null || links.isChanging) return;
+    if (lab.liveView === null || validationError !== null || linkFaultState.isChanging) return;
     const submitted = request;
     const directions = expandLinkDirections(submitted);
-    const agreed = await shell.questions.ask({
+    const isConfirmed = await shell.questions.ask({
       title: words.question(actionText, from, to),
       lead: forecastLinkFaults(lab.liveView, directions).map(labWords.side.sentence).join(' '),
       facts: [
         [words.fault, directions.map(describeLinkInput).join('\n')],
-        [scope.network, networks.find(({ role }) => role === form.network)?.title ?? scope.allNetworks],
-        [words.lasts, submitted.seconds === null ? scope.untilHealed : words.for(submitted.seconds)],
+        [scopeWords.network, networks.find(({ role }) => role === form.network)?.title ?? scopeWords.allNetworks],
+        [words.lasts, submitted.seconds === null ? scopeWords.untilHealed : words.for(submitted.seconds)],
         [labWords.break.command, `\`${formatLinkCommand(lab.name, submitted)}\``],
       ],
       cancelTitle: labWords.break.cancel,
       confirmTitle: actionText,
       danger: true,
     });
-    if (agreed) await failure.attempt(links.set(submitted));
+    if (isConfirmed) await failure.attempt(linkFaultState.set(submitted));
   }
 </script>
 
@@ -107,11 +108,11 @@
     {#if validationError === null}<Preview
         command={formatLinkCommand(lab.name, request)}
         input={buildLinkCallInput(lab.name, request)}
-        failure={failure.error?.message}
+        submitErrorMessage={failure.error?.message}
       />{/if}
     <p class="c-warn t12" class:unseen={validationError === null} aria-live="polite">{validationError ?? ''}</p>
     <div>
-      <Button small type="submit" disabled={validationError !== null} busy={links.isChanging}>
+      <Button small type="submit" disabled={validationError !== null} busy={linkFaultState.isChanging}>
         {labWords.break.asks(actionText)}
       </Button>
     </div>

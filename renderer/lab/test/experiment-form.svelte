@@ -21,47 +21,48 @@
   import type { TestPreset, TestState } from './test-state.svelte.ts';
 
   /**
-   * The test sheet's form for an experiment. The user picks a shipped experiment, a random one from a seed, or a file.
-   * Once that choice is complete, it becomes the `source`, for which the backend returns a preview with the plan and a
+   * The form for starting an experiment. The user picks a shipped experiment, a random one from a seed, or a file. Once
+   * that choice is complete, it becomes the `source`, for which the backend returns a preview with the plan and a
    * forecast.
    */
   interface Props {
     view: LabView;
-    /** The choices with which the sheet was opened. */
-    asked: TestPreset;
+    /** The choices with which the form was opened. */
+    preset: TestPreset;
     tests: TestState;
   }
-  let { view, asked, tests }: Props = $props();
+  let { view, preset, tests }: Props = $props();
 
   const { name: lab, client } = getLab();
-  const { test } = labWords;
-  const words = test.experiment;
-  /** Draws a seed that is short enough to pass on easily. */
-  const drawSeed = () => Math.floor(Math.random() * 100_000);
+  const commonWords = labWords.test;
+  const words = commonWords.experiment;
+  /** Generates a random seed that is short enough to pass on easily. */
+  const generateSeed = () => Math.floor(Math.random() * 100_000);
   /** The shipped experiment that is listed first, because it best shows which writes are lost. */
   const defaultExperiment = 'split-brain';
 
-  const shipped = trackLatestResponse(() => client.call('experiment.list', { lab }));
+  const shippedList = trackLatestResponse(() => client.call('experiment.list', { lab }));
   const fileFailure = new InlineFailure();
   let userPick = $state.raw<{ readonly shipped: string } | 'seed' | 'file' | null>(
-    untrack(() => (asked.seed === undefined ? null : 'seed')),
+    untrack(() => (preset.seed === undefined ? null : 'seed')),
   );
-  let seed = $state<number | null>(untrack(() => asked.seed ?? drawSeed()));
+  let seed = $state<number | null>(untrack(() => preset.seed ?? generateSeed()));
   let file = $state.raw<{ readonly content: string; readonly fileName: string } | null>(null);
   /** The source for which the user has allowed erasing data. Choosing another source resets that permission. */
   let forcedSource = $state.raw<ExperimentSource | null>(null);
 
   const shippedExperiments = $derived(
-    shipped.value?.toSorted((a, b) => Number(b.name === defaultExperiment) - Number(a.name === defaultExperiment)) ??
-      [],
+    shippedList.value?.toSorted(
+      (a, b) => Number(b.name === defaultExperiment) - Number(a.name === defaultExperiment),
+    ) ?? [],
   );
   /**
-   * The selected option: the user's pick, or else the preset or first shipped experiment. Null while the list is
-   * loading.
+   * The selected option: the user's pick, or else the shipped experiment that is preset or listed first. Null while the
+   * list is loading.
    */
   const selectedOption = $derived.by(() => {
-    if (userPick !== null || shipped.value === null) return userPick;
-    const first = shippedExperiments.find(({ name }) => name === asked.shipped) ?? shippedExperiments[0];
+    if (userPick !== null || shippedList.value === null) return userPick;
+    const first = shippedExperiments.find(({ name }) => name === preset.shipped) ?? shippedExperiments[0];
     return first === undefined ? 'seed' : { shipped: first.name };
   });
   /** The experiment to run. Null while no file is chosen, or the seed is invalid. */
@@ -74,7 +75,7 @@
     source === null ? null : client.call('experiment.preview', { lab, source }),
   );
   const force = $derived(source !== null && forcedSource === source);
-  const error = $derived((selectedOption === 'file' ? fileFailure.error : null) ?? preview.error ?? shipped.error);
+  const error = $derived((selectedOption === 'file' ? fileFailure.error : null) ?? preview.error ?? shippedList.error);
   /** The arguments of the equivalent `quorate` command. Null until a preview without validation errors has arrived. */
   const command = $derived.by(() => {
     if (source === null || preview.value?.problems.length !== 0) return null;
@@ -97,7 +98,8 @@
   }
 
   async function readFile(): Promise<void> {
-    const chosenFile = (await chooseFile('application/yaml', ['.yaml', '.yml', '.json'], false))?.file;
+    const chosenFile = (await chooseFile('application/yaml', ['.yaml', '.yml', '.json'], /* needsHandle */ false))
+      ?.file;
     if (chosenFile === undefined) return;
     file = null;
     if (chosenFile.size > maxUserFileBytes) throw new Error(pageWords.home.fileTooLarge(maxUserFileBytes / 1024));
@@ -129,7 +131,7 @@
       >
         <div class="row">
           <input type="number" min="0" max={maxSeed} aria-label={words.seedField} bind:value={seed} />
-          <Button small onclick={() => (seed = drawSeed())}>{words.draw}</Button>
+          <Button small onclick={() => (seed = generateSeed())}>{words.draw}</Button>
         </div>
       </Choice>
       <Choice
@@ -144,23 +146,23 @@
     </div>
   {/snippet}
   {#if preview.value !== null && source !== null}
-    {@const { title, description, steps, waits, problems, mayErase, firstFault } = preview.value}
+    {@const { title, description, steps, waits: totalWaitMs, problems, mayErase, firstFault } = preview.value}
     {#if problems.length > 0}
       <Problems title={words.mistakes(problems.length)} {problems} />
     {:else}
       <div>
         <h2>{title}</h2>
-        <p class="sub">{description} {words.lasts(waits)}</p>
+        <p class="sub">{description} {words.lasts(totalWaitMs)}</p>
       </div>
       <dl>
         {#if existingOutage !== null}
-          <dt>{test.forecast}</dt>
+          <dt>{commonWords.forecast}</dt>
           <dd><Unbroken text={existingOutage} /></dd>
         {:else if firstFault !== null}
-          <dt>{test.forecast}</dt>
+          <dt>{commonWords.forecast}</dt>
           <dd><b>{words.first(firstFault.title)}</b> <Unbroken text={describeForecast(firstFault)} /></dd>
         {/if}
-        <dt>{test.data}</dt>
+        <dt>{commonWords.data}</dt>
         <dd>
           {#if !force}<p>{words.data}</p>{/if}
           {#if mayErase}
@@ -170,9 +172,9 @@
             </label>
           {/if}
         </dd>
-        <dt>{test.afterwards}</dt>
+        <dt>{commonWords.afterwards}</dt>
         <dd>{words.afterwards}</dd>
-        <dt>{test.plan}</dt>
+        <dt>{commonWords.plan}</dt>
         <dd>
           <ol>
             {#each steps as step, index (index)}<li>{step}</li>{/each}
@@ -183,7 +185,7 @@
   {:else if selectedOption === 'seed' && source === null}
     <Failure error={{ message: words.badSeed(maxSeed) }} />
   {:else if error === null}
-    <p class="dim">{selectedOption === 'file' && file === null ? words.noFile : test.loading}</p>
+    <p class="dim">{selectedOption === 'file' && file === null ? words.noFile : commonWords.loading}</p>
   {/if}
 </TestFrame>
 

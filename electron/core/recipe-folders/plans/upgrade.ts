@@ -20,32 +20,34 @@ import { isCheckStep } from '../../steps/step.ts';
 /**
  * Implements the setting `version` and the action `upgrade` for a recipe folder, from its key `upgrade`. Upgrading one
  * node runs the recipe's checks, the guard, the `install` script and the recipe's other steps, and then waits for the
- * new version. Upgrading the leader before the others gets a caution if the recipe has `leaderLast`.
- * @param image the name of the image with the older version
+ * new version. If the recipe wants the leader upgraded last, any other order gets a caution.
+ * @param oldVersionImage the name of the image with the older version
  */
-export function buildFolderVersions(file: RecipeFile, upgrade: FileUpgrade, image: string): ProductVersions {
-  const { from, to, leaderLast } = upgrade;
-  const install = (node: string) => [scriptCommand(node, upgrade.install, null)];
+export function buildFolderVersions(file: RecipeFile, upgrade: FileUpgrade, oldVersionImage: string): ProductVersions {
+  const { from: oldVersion, to: newVersion, leaderLast: leaderLastReason } = upgrade;
+  const buildInstallCommands = (node: string) => [scriptCommand(node, upgrade.install, /* user */ null)];
   return {
     product: file.databases[0]?.title ?? file.title,
-    previous: from,
-    current: to,
-    secondImage: { version: 'previous', image },
-    help: `Installs ${to} in the running node, and restarts its servers.`,
-    install,
+    previous: oldVersion,
+    current: newVersion,
+    secondImage: { version: 'previous', image: oldVersionImage },
+    help: `Installs ${newVersion} in the running node, and restarts its servers.`,
+    install: buildInstallCommands,
     caution: ({ view, node }, nodesWithOldVersion) => {
       const otherOldNodes = nodesWithOldVersion.filter((one) => one !== node);
-      if (leaderLast === null || otherOldNodes.length === 0 || findMainLeader(file, view) !== node) return null;
-      return `${node} leads, and ${formatList(otherOldNodes)} still ${plural(otherOldNodes.length, 'has', 'have')} ${from}. ${sanitiseScriptText(leaderLast)}`;
+      if (leaderLastReason === null || otherOldNodes.length === 0 || findMainLeader(file, view) !== node) return null;
+      return `${node} leads, and ${formatList(otherOldNodes)} still ${plural(otherOldNodes.length, 'has', 'have')} ${oldVersion}. ${sanitiseScriptText(leaderLastReason)}`;
     },
     steps: (request) => {
       refuseUnsafeRestart(request);
       const { node, settings } = request;
       const view = requireView(request);
-      const ledDatabases = view.databases.filter((database) => !hasVotes(database) && isOnlyPrimary(database, node));
+      const databasesWhereNodeIsPrimary = view.databases.filter(
+        (database) => !hasVotes(database) && isOnlyPrimary(database, node),
+      );
       // Upgrading a primary promotes a follower. If none can be promoted, the guard also checks the stop of the
       // primary.
-      const changes = ledDatabases.flatMap((database): readonly GuardedChange[] => [
+      const changes = databasesWhereNodeIsPrimary.flatMap((database): readonly GuardedChange[] => [
         { does: 'promote', database },
         ...(listFollowersByIndex(database).length === 0 ? [{ does: 'stop', database, nodes: [node] } as const] : []),
       ]);
@@ -55,20 +57,20 @@ export function buildFolderVersions(file: RecipeFile, upgrade: FileUpgrade, imag
         comparer: new FolderReplicaComparer(file, request),
         consent: getActionConsent(upgradeId, request),
       };
-      const steps = new FileStepPlanner(request).plan({
+      const recipeSteps = new FileStepPlanner(request).plan({
         id: 'upgrade',
         steps: upgrade.steps,
         nodes: [node],
         members,
         settings,
-        isSwitchover: ledDatabases.length > 0,
+        isSwitchover: databasesWhereNodeIsPrimary.length > 0,
       });
       return [
-        ...steps.filter(isCheckStep),
+        ...recipeSteps.filter(isCheckStep),
         ...guardSteps('guard', guardOptions),
-        commandsStep('install', `Install ${to} on ${node}`, [install(node)], { timeout: 300_000 }),
-        ...steps.filter((step) => !isCheckStep(step)),
-        waitForUpgradeStep(request, to),
+        commandsStep('install', `Install ${newVersion} on ${node}`, [buildInstallCommands(node)], { timeout: 300_000 }),
+        ...recipeSteps.filter((step) => !isCheckStep(step)),
+        waitForUpgradeStep(request, newVersion),
       ];
     },
   };

@@ -4,7 +4,7 @@ import { deserialize, serialize } from 'node:v8';
 import { getCacheFilePath, checksumCacheSource, readCached, writeCached } from '../../../lib/cache-file.ts';
 import { readRecipeFile, type RecipeFileResult } from '../format/read-recipe-file.ts';
 
-/** The number of cache files. A text's slot is its length modulo this prime. */
+/** The number of cache files, a prime. The length of a recipe's text decides which file it uses. */
 const cacheSlots = 251;
 
 type CachedResult = Omit<RecipeFileResult, 'locateScriptLine'>;
@@ -12,24 +12,24 @@ type CachedResult = Omit<RecipeFileResult, 'locateScriptLine'>;
 /**
  * Like `readRecipeFile`, but with a cache on disk. Every command needs the recipes of all labs, and parsing them would
  * more than double its start-up time.
- * @param build identifies the build of Quorate; a new build invalidates the cache. Null when running from source, in
- *   which case nothing is cached
+ * @param buildId a new build of Quorate invalidates the cache. Null when running from source, in which case nothing is
+ *   cached
  */
-export function readRecipeCached(text: string, build = getBuildId()): CachedResult {
-  const file = build === null ? null : getCacheFilePath(`recipe-${text.length % cacheSlots}`);
-  if (build === null || file === null) return readRecipeFile(text);
-  const bytes = readCached(file, checksumCacheSource(build));
+export function readRecipeCached(text: string, buildId = getBuildId()): CachedResult {
+  const cacheFile = buildId === null ? null : getCacheFilePath(`recipe-${text.length % cacheSlots}`);
+  if (buildId === null || cacheFile === null) return readRecipeFile(text);
+  const bytes = readCached(cacheFile, checksumCacheSource(buildId));
   const cached = bytes === null ? null : (deserialize(bytes) as CachedResult & { readonly text: string });
-  // Compare the whole text, not a checksum, since its scripts are what the user has approved.
+  // Compare the whole text, not a checksum. After a collision, scripts would run that the user has not approved.
   if (cached?.text === text) return cached;
   const { recipe, problems, warnings } = readRecipeFile(text);
-  writeCached(file, checksumCacheSource(build), serialize({ text, recipe, problems, warnings }));
+  writeCached(cacheFile, checksumCacheSource(buildId), serialize({ text, recipe, problems, warnings }));
   return { recipe, problems, warnings };
 }
 
 /**
- * Identifies the running build by the command line's bundle, since all bundles are built together into one folder.
- * Returns null if there is none.
+ * Identifies the running build by `cli.cjs`. All bundles are built together, so that file stands for all. Returns null
+ * if it does not exist.
  */
 function getBuildId(): string | null {
   const bundle = statSync(join(import.meta.dirname, 'cli.cjs'), { throwIfNoEntry: false });

@@ -12,6 +12,7 @@ import { requireDataSupport, requireWriter } from './refusals.ts';
 /** The database of a lab that `quorate data` saves and loads, as it was just observed. */
 export interface LabDatabase {
   readonly lab: LabContext;
+  /** How the lab's recipe saves and loads data. */
   readonly data: RecipeData;
   readonly title: string;
   /** The node that accepts the database's writes. */
@@ -25,15 +26,16 @@ export interface LabDatabase {
  */
 export async function findDatabase(
   deps: RunsDeps,
-  name: string,
+  labName: string,
   checkRecipe?: (recipe: Recipe) => void,
 ): Promise<LabDatabase> {
-  const found = await deps.labs.find(name);
-  const recipe = getLabRecipe(deps.recipes, readLabRequest(name, found), found);
-  const data = requireDataSupport(recipe, name);
+  const found = await deps.labs.find(labName);
+  const recipe = getLabRecipe(deps.recipes, readLabRequest(labName, found), found);
+  const dataSupport = requireDataSupport(recipe, labName);
   checkRecipe?.(recipe);
-  const title = recipe.info.databases.find(({ id }) => id === data.database)?.title;
-  if (title === undefined) throw new LabError('internal', `${recipe.info.kind} has no database ${data.database}.`);
-  const lab = await readLab(deps, name);
-  return { lab, data, title, writer: requireWriter(requireView(lab), data.database) };
+  const title = recipe.info.databases.find(({ id }) => id === dataSupport.database)?.title;
+  if (title === undefined)
+    throw new LabError('internal', `${recipe.info.kind} has no database ${dataSupport.database}.`);
+  const lab = await readLab(deps, labName);
+  return { lab, data: dataSupport, title, writer: requireWriter(requireView(lab), dataSupport.database) };
 }

@@ -5,28 +5,28 @@ import { hasDiskFaults } from '../../recipes/disk.ts';
 import type { RunsDeps } from '../deps.ts';
 
 /**
- * Clears the injected disk faults of a lab by emptying each node's fault file. This works even on nodes that are
- * stopped or paused.
- * @param only the nodes to heal; by default all
+ * Clears the injected disk faults of a lab. Each node has a file that lists its faults, which is emptied. This works
+ * even on nodes that are stopped or paused.
+ * @param onlyNodes the nodes to heal; by default all
  * @returns the nodes that had a fault
  * @throws LabError 'engine/*'
  */
 export async function healDisks(
   { engine, labs }: Pick<RunsDeps, 'engine'> & { readonly labs: Pick<RunsDeps['labs'], 'find'> },
   lab: string,
-  only?: readonly string[],
+  onlyNodes?: readonly string[],
 ): Promise<readonly string[]> {
   const found = await labs.find(lab);
   if (!hasDiskFaults(readRequestOrGuess(lab, found))) return [];
-  const healed: string[] = [];
+  const healedNodes: string[] = [];
   const healing = found.nodes
-    .filter(({ node }) => only === undefined || only.includes(node))
+    .filter(({ node }) => onlyNodes === undefined || onlyNodes.includes(node))
     .map(async ({ id, node }) => {
       const file = await engine.copyFrom(id, diskFaultFiles.faults);
       if (file === null || parseDiskFaults(Buffer.from(file).toString()) === null) return;
       await engine.copyInto(id, [{ path: diskFaultFiles.faults, content: '', mode: 0o644 }]);
-      healed.push(node);
+      healedNodes.push(node);
     });
   await waitForAll(healing);
-  return healed.toSorted();
+  return healedNodes.toSorted();
 }

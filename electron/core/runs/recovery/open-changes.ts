@@ -5,20 +5,20 @@ import { advise } from '../../../../shared/verdict/remedy.ts';
 import type { FoundResources, FoundNode } from '../../../engines/found-resources.ts';
 import { createLabRecordFiles, type LabRecords } from '../../../lib/state/lab-records.ts';
 
-const names = v.pipe(v.array(v.string()), v.readonly());
+const stringList = v.pipe(v.array(v.string()), v.readonly());
 
 const openChangeSchema = v.object({
   /** The title of the change's run. */
   title: v.string(),
   /**
-   * The ids of the containers that the lab has once the change is past its point of no return. If the lab has any other
-   * set of containers, the record does not apply: either the change never got that far, or the user has changed the lab
-   * since.
+   * The ids of the containers that the lab has once the change is past its point of no return, apart from those of
+   * {@link isExemptFromComparison}. With any other set of containers, the record does not apply: either the change
+   * never got that far, or the user has changed the lab since.
    */
-  containers: names,
+  containers: stringList,
   /**
-   * The containers that a quorum recovery deletes last. If one has been started or stopped after `since`, it may have
-   * new writes, which invalidates the record.
+   * The containers that a quorum recovery deletes last, each with its {@link getNodeChangeTime} as `since`. If that
+   * time changes, the container may have new writes, which invalidates the record.
    */
   retained: v.optional(v.array(v.object({ id: v.string(), since: v.nullable(v.number()) }))),
   /** What remains to be done. */
@@ -30,7 +30,7 @@ const openChangeSchema = v.object({
       action: v.string(),
       node: v.nullable(v.string()),
       /** The nodes that a quorum recovery abandons. */
-      gaveUp: names,
+      gaveUp: stringList,
       settings: v.optional(v.record(v.string(), v.union([v.string(), v.number(), v.boolean()]))),
     }),
     v.object({ do: v.literal('load-data') }),
@@ -38,16 +38,16 @@ const openChangeSchema = v.object({
 });
 
 /**
- * The record of a change in progress that cannot be undone after a certain point, so that `quorate finish` must
- * complete it if it is interrupted.
+ * The record of an open (unfinished) change that cannot be undone after a certain point. If the change is interrupted
+ * after that point, `quorate finish` must complete it.
  */
 export type OpenChange = v.InferOutput<typeof openChangeSchema>;
 
-/** Lists the sorted ids of a lab's containers, leaving out those of the nodes in `without`. */
+/** Lists the sorted ids of a lab's containers. */
 export const listContainerIds = (
   { nodes }: Pick<FoundResources, 'nodes'>,
-  without: readonly string[] = [],
-): readonly string[] => nodes.flatMap(({ node, id }) => (without.includes(node) ? [] : id)).toSorted();
+  exceptNodes: readonly string[] = [],
+): readonly string[] => nodes.flatMap(({ node, id }) => (exceptNodes.includes(node) ? [] : id)).toSorted();
 
 /** Returns a timestamp that changes with each start of a node, or null if the engine reports none. */
 export const getNodeChangeTime = ({ since, lastStartedAt }: FoundNode): number | null => since ?? lastStartedAt ?? null;
@@ -55,12 +55,15 @@ export const getNodeChangeTime = ({ since, lastStartedAt }: FoundNode): number |
 /**
  * Whether a container is left out when the lab's containers are compared with the record's `containers`. There are two
  * cases:
- * - The new container of a replacement.
- * - A container that a recovery has yet to delete, if it has not been started or stopped since.
+ * - The new container of a node that is being replaced.
+ * - A container that a quorum recovery has yet to delete, unless it was started or stopped in the meantime.
  */
-function isAffectedByChange({ retained = [], rest }: OpenChange, found: FoundNode): boolean {
+function isExemptFromComparison({ retained = [], rest: remainingWork }: OpenChange, found: FoundNode): boolean {
   const { id, node } = found;
-  if (rest.do === 'replace-member') return node === rest.node && rest.old !== undefined && id !== rest.old;
+  if (remainingWork.do === 'replace-member') {
+    const { node: replacedNode, old: oldContainerId } = remainingWork;
+    return node === replacedNode && oldContainerId !== undefined && id !== oldContainerId;
+  }
   return retained.some((one) => one.id === id && one.since === getNodeChangeTime(found));
 }
 
@@ -84,12 +87,15 @@ export class OpenChanges {
 
   /**
    * Returns the lab's unfinished change if it is past its point of no return, otherwise null.
-   * @param find lists the lab's nodes. It is called only if there is a record
+   * @param findNodes is called only if there is a record
    */
-  async findApplicable(lab: string, find: () => Promise<Pick<FoundResources, 'nodes'>>): Promise<OpenChange | null> {
+  async findApplicable(
+    lab: string,
+    findNodes: () => Promise<Pick<FoundResources, 'nodes'>>,
+  ): Promise<OpenChange | null> {
     const change = await this.readStored(lab);
     if (change === null) return null;
-    const nodes = (await find()).nodes.filter((node) => !isAffectedByChange(change, node));
+    const nodes = (await findNodes()).nodes.filter((node) => !isExemptFromComparison(change, node));
     return listContainerIds({ nodes }).join() === change.containers.join() ? change : null;
   }
 
@@ -97,10 +103,14 @@ export class OpenChanges {
    * Returns the node of a replacement that was interrupted before the old container was removed, or null. That node may
    * already have left its cluster.
    */
-  async findHalfRemovedNode(lab: string, find: () => Promise<Pick<FoundResources, 'nodes'>>): Promise<string | null> {
-    const rest = (await this.readStored(lab))?.rest;
-    if (rest?.do !== 'replace-member') return null;
-    return (await find()).nodes.some(({ id }) => id === rest.old) ? rest.node : null;
+  async findHalfRemovedNode(
+    lab: string,
+    findNodes: () => Promise<Pick<FoundResources, 'nodes'>>,
+  ): Promise<string | null> {
+    const remainingWork = (await this.readStored(lab))?.rest;
+    if (remainingWork?.do !== 'replace-member') return null;
+    const { node: replacedNode, old: oldContainerId } = remainingWork;
+    return (await findNodes()).nodes.some(({ id }) => id === oldContainerId) ? replacedNode : null;
   }
 
   /** Stores the record of a lab's change. @throws Error of the file system */

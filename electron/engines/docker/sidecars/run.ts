@@ -22,23 +22,24 @@ export interface StartedSidecar {
  */
 export async function startSidecar(
   api: DockerApi,
-  kind: 'docker' | 'podman',
+  engineKind: 'docker' | 'podman',
   spec: NamedSidecar,
 ): Promise<StartedSidecar> {
-  const id = await createSidecar(api, kind, spec);
-  const what = `start ${spec.name}`;
+  const id = await createSidecar(api, engineKind, spec);
+  const purpose = `start ${spec.name}`;
   const containerPath = `/containers/${id}`;
   const openStreams: (Socket | IncomingMessage)[] = [];
   const detach = () => openStreams.forEach((stream) => stream.destroy());
   try {
     const query = { stream: true, stdin: true, stdout: true, stderr: true };
-    // Without a body the request would be chunked, and Podman would pass its last chunk to the command as input.
+    // `file` is the body, here an empty one. Without it the request would be chunked, and Podman would pass the last
+    // chunk to the sidecar's stdin.
     const socket = await api.hijack({
       method: 'POST',
       path: `${containerPath}/attach`,
       query,
       file: Buffer.alloc(0),
-      purpose: what,
+      purpose: purpose,
     });
     openStreams.push(socket);
     // The sidecar removes itself on exit, so its exit code has to be requested before it starts.
@@ -46,7 +47,7 @@ export async function startSidecar(
       method: 'POST',
       path: `${containerPath}/wait`,
       query: { condition: 'next-exit' },
-      purpose: what,
+      purpose: purpose,
     });
     openStreams.push(waitResponse);
     let isRunning = true;
@@ -55,7 +56,7 @@ export async function startSidecar(
       kill: () => removeSidecar(api, id),
       exitCode: () => exitCode,
     });
-    await api.withClient({ purpose: what }, (docker) => docker.getContainer(id).start());
+    await api.withClient({ purpose: purpose }, (docker) => docker.getContainer(id).start());
     // On a Windows named pipe, Node does not notice by itself that the stream has ended.
     if (api.isPipe) void closeStreamOnExit(socket, () => Promise.resolve({ running: isRunning, code: null }));
     return { attached, detach };

@@ -12,13 +12,14 @@ interface SiteTable {
   readonly table: string;
   readonly noun: readonly [one: string, many: string];
   readonly why: string;
-  /** Selects the rows to remove. By default, all rows are removed. */
+  /** By default, all rows are removed. */
   readonly matches?: (row: OvsdbRow) => boolean;
 }
 
 /**
- * The tables of ovn-nb(5), schema 7.11.0, that are not loaded: their rows configure the real site's servers, or make a
- * chassis send packets to an address of the real site on its own initiative.
+ * The tables of ovn-nb(5), schema 7.11.0, that are not loaded from a user's file. They belong to the *real site*, the
+ * OVN installation that the file came from. Their rows configure its servers, or make a chassis send packets to its
+ * addresses.
  */
 const siteTables: readonly SiteTable[] = [
   { table: 'Connection', noun: ['listener', 'listeners'], why: labKeepsOwnReason },
@@ -54,39 +55,43 @@ const networkOptions = ['default_acl_drop', 'use_ct_inv_match', 'ignore_lsp_down
 const generatedOptions = ['mac_prefix', 'svc_monitor_mac', 'max_tunid', 'northd_internal_version'];
 
 /**
- * Removes from a user's Northbound what belongs to the real site, i.e. the OVN installation that the file came from,
- * and inserts the lab's own settings. Both arguments have the lab's schema, and `file` is changed in place. Returns
- * what was left out.
+ * Removes from a user's Northbound what belongs to the real site, and inserts the lab's own settings. Both arguments
+ * have the lab's schema, and `fileContents` is changed in place. Returns what was left out.
  */
-export function replaceSiteSettings(file: OvsdbContents, lab: OvsdbContents): readonly OmittedData[] {
+export function replaceSiteSettings(fileContents: OvsdbContents, labContents: OvsdbContents): readonly OmittedData[] {
   const omittedTables = siteTables.flatMap(({ table, noun, why, matches }) => {
-    const count = file.remove(table, matches);
+    const count = fileContents.remove(table, matches);
     return count === 0 ? [] : [{ what: `${count} ${plural(count, ...noun)} (${table})`, why }];
   });
-  const leftOut = [...omittedTables, ...replaceGlobal(file, lab), ...removeDynamicRouting(file)];
-  removeKeys(file, 'Logical_Switch', 'other_config', (key) => key === 'dhcp_relay_port');
+  const omitted = [
+    ...omittedTables,
+    ...replaceGlobalRow(fileContents, labContents),
+    ...removeDynamicRouting(fileContents),
+  ];
+  removeKeys(fileContents, 'Logical_Switch', 'other_config', (key) => key === 'dhcp_relay_port');
   // These columns report what the real site's chassis have bound. ovn-northd sets them again.
-  file.edit('Logical_Switch_Port', (row) => omitColumns(row, ['up']));
-  file.edit('Logical_Router_Port', (row) => omitColumns(row, ['status']));
-  for (const table of ['Connection', 'SSL']) for (const [uuid, row] of lab.rows(table)) file.rows(table).set(uuid, row);
-  file.dropDanglingReferences();
-  return leftOut;
+  fileContents.edit('Logical_Switch_Port', (row) => omitColumns(row, ['up']));
+  fileContents.edit('Logical_Router_Port', (row) => omitColumns(row, ['status']));
+  for (const table of ['Connection', 'SSL'])
+    for (const [uuid, row] of labContents.rows(table)) fileContents.rows(table).set(uuid, row);
+  fileContents.dropDanglingReferences();
+  return omitted;
 }
 
 /**
- * Replaces the file's NB_Global row with the lab's, except for the options that belong to the network. Returns what was
- * left out.
+ * Replaces the file's NB_Global row with the lab's, except for the {@link networkOptions}. Returns what was left out.
  */
-function replaceGlobal(file: OvsdbContents, lab: OvsdbContents): readonly OmittedData[] {
-  // NB_Global has at most one row. These take the UUID and contents of that row, with defaults if it is missing.
-  const [fileEntry] = file.rows('NB_Global');
-  const [labEntry] = lab.rows('NB_Global');
-  const [fileId, fileGlobal] = fileEntry ?? [null, {} as OvsdbRow];
-  const [labId, labGlobal] = labEntry ?? [fileId, {} as OvsdbRow];
+function replaceGlobalRow(fileContents: OvsdbContents, labContents: OvsdbContents): readonly OmittedData[] {
+  // NB_Global has at most one row. A missing row counts as empty. If the lab has none, the new row gets the file's
+  // UUID.
+  const [fileEntry] = fileContents.rows('NB_Global');
+  const [labEntry] = labContents.rows('NB_Global');
+  const [fileRowId, fileGlobal] = fileEntry ?? [null, {} as OvsdbRow];
+  const [newRowId, labGlobal] = labEntry ?? [fileRowId, {} as OvsdbRow];
   const [fileOptions, labOptions] = [readMapColumn(fileGlobal['options']), readMapColumn(labGlobal['options'])];
   // If ports have dynamic addresses, the file's `mac_prefix` is kept. With another prefix, ovn-northd would give them
   // new MAC addresses.
-  const hasDynamicAddresses = [...file.rows('Logical_Switch_Port').values()].some(
+  const hasDynamicAddresses = [...fileContents.rows('Logical_Switch_Port').values()].some(
     (row) => readStringColumn(row['dynamic_addresses']) !== '',
   );
   const isTakenFromFile = (key: string) =>
@@ -95,8 +100,9 @@ function replaceGlobal(file: OvsdbContents, lab: OvsdbContents): readonly Omitte
     ...[...labOptions].filter(([key]) => !isTakenFromFile(key)),
     ...[...fileOptions].filter(([key]) => isTakenFromFile(key)),
   ];
-  file.remove('NB_Global');
-  if (labId !== null) file.rows('NB_Global').set(labId, addLoadedMarker({ ...labGlobal, options: ['map', options] }));
+  fileContents.remove('NB_Global');
+  if (newRowId !== null)
+    fileContents.rows('NB_Global').set(newRowId, addLoadedMarker({ ...labGlobal, options: ['map', options] }));
 
   // Report the file's settings that differ from the lab's, and so were left out.
   const listDifferingKeys = (column: string) =>
@@ -116,19 +122,24 @@ function replaceGlobal(file: OvsdbContents, lab: OvsdbContents): readonly Omitte
 }
 
 /** Removes the options for dynamic routing from routers and their ports, and returns what was left out. */
-function removeDynamicRouting(file: OvsdbContents): readonly OmittedData[] {
+function removeDynamicRouting(fileContents: OvsdbContents): readonly OmittedData[] {
   const isDynamicRoutingKey = (key: string) => key.startsWith('dynamic-routing');
   const count =
-    removeKeys(file, 'Logical_Router', 'options', isDynamicRoutingKey) +
-    removeKeys(file, 'Logical_Router_Port', 'options', isDynamicRoutingKey);
+    removeKeys(fileContents, 'Logical_Router', 'options', isDynamicRoutingKey) +
+    removeKeys(fileContents, 'Logical_Router_Port', 'options', isDynamicRoutingKey);
   const what = `${count} ${plural(count, 'option', 'options')} for dynamic routing`;
   return count === 0 ? [] : [{ what, why: 'A node would add VRFs and routes to its own kernel.' }];
 }
 
 /** Removes the matching keys from a map column in every row of a table. @returns how many keys were removed */
-function removeKeys(file: OvsdbContents, table: string, column: string, matches: (key: string) => boolean): number {
+function removeKeys(
+  fileContents: OvsdbContents,
+  table: string,
+  column: string,
+  matches: (key: string) => boolean,
+): number {
   let count = 0;
-  file.edit(table, (row) => {
+  fileContents.edit(table, (row) => {
     const entries = [...readMapColumn(row[column])];
     const kept = entries.filter(([key]) => !matches(key));
     count += entries.length - kept.length;

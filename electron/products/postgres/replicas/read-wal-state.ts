@@ -11,7 +11,8 @@ export interface LiveWalState extends WalState {
 
 /**
  * The SQL expression for the end of a server's WAL. For a standby, that is what it has received, because a promotion
- * applies all of it. Right after a restart, the replayed position is the greater one.
+ * applies all of it. But right after a restart, the standby has replayed more than it has received, so the greater
+ * position counts.
  */
 const walEndExpression = `CASE WHEN pg_is_in_recovery() THEN greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) ELSE pg_current_wal_flush_lsn() END`;
 
@@ -23,16 +24,17 @@ const walStateQuery = `SELECT system_identifier, pg_is_in_recovery(), ${walEndEx
 /** Queries the running server of a node for its WAL state. @throws LabError 'command/*' | 'source/unreadable' */
 export async function queryWalState(operator: Operator, node: string): Promise<LiveWalState> {
   const row = await operator.run(psqlQueryCommand(node, walStateQuery));
-  const [system = '', recovery, endText = '', newestSegmentNames = '', bytes = ''] = row.split('|');
+  const [systemId = '', isInRecoveryText, endText = '', newestSegmentNames = '', segmentBytesText = ''] =
+    row.split('|');
   const end = parseWalPosition(endText);
-  if (end === null || !/^\d+$/.test(bytes)) throw createUnreadableError(node, row);
-  const segmentBytes = BigInt(bytes);
+  if (end === null || !/^\d+$/.test(segmentBytesText)) throw createUnreadableError(node, row);
+  const segmentBytes = BigInt(segmentBytesText);
   const history = await readCurrentHistory(
     operator,
     node,
     parseWalSegments(newestSegmentNames.split(','), segmentBytes),
   );
-  return { node, system, isPrimary: recovery === 'f', history, end, segmentBytes };
+  return { node, system: systemId, isPrimary: isInRecoveryText === 'f', history, end, segmentBytes };
 }
 
 /**
@@ -50,9 +52,9 @@ export async function readWalStateFromFiles(operator: Operator, node: string): P
     ),
   );
   const readField = (name: string) => new RegExp(`${name}: +(.*)`).exec(text)?.[1] ?? '';
-  const [state, bytes] = [readField('cluster state'), readField('per WAL segment')];
-  if (!/^\d+$/.test(bytes)) throw createUnreadableError(node, text);
-  const segmentBytes = BigInt(bytes);
+  const [state, segmentBytesText] = [readField('cluster state'), readField('per WAL segment')];
+  if (!/^\d+$/.test(segmentBytesText)) throw createUnreadableError(node, text);
+  const segmentBytes = BigInt(segmentBytesText);
   return {
     node,
     system: readField('system identifier'),
@@ -73,8 +75,9 @@ export async function listWalSegments(
 }
 
 /**
- * Reads the history of a node's current timeline, which is taken from its WAL segments. Other sources are unreliable:
- * the control file lags after a promotion, and a standby also fetches history files that it cannot follow.
+ * Reads the history of a node's current timeline. The current timeline is the newest one among the node's WAL segments.
+ * Other sources are unreliable: the control file lags after a promotion, and a standby also fetches history files that
+ * it cannot follow.
  */
 async function readCurrentHistory(
   operator: Operator,
@@ -82,14 +85,14 @@ async function readCurrentHistory(
   segments: readonly WalSegment[],
 ): Promise<readonly WalTimeline[]> {
   const timelinesNewestFirst = [...new Set(segments.map(({ timeline }) => timeline))].toSorted((a, b) => b - a);
-  for (const current of timelinesNewestFirst) {
+  for (const timelineId of timelinesNewestFirst) {
     // The first timeline has no history file.
-    if (current === 1) return parseTimelineHistory('', current);
-    const file = `${walFolder}/${current.toString(16).toUpperCase().padStart(8, '0')}.history`;
+    if (timelineId === 1) return parseTimelineHistory('', timelineId);
+    const historyFile = `${walFolder}/${timelineId.toString(16).toUpperCase().padStart(8, '0')}.history`;
     // Skip a timeline without a history file: pg_rewind 17 keeps a segment of the timeline that it has discarded, but
     // not its history.
-    const text = await operator.run(asPostgres(node, 'sh', '-c', `test ! -e ${file} || cat ${file}`));
-    if (text !== '') return parseTimelineHistory(text, current);
+    const text = await operator.run(asPostgres(node, 'sh', '-c', `test ! -e ${historyFile} || cat ${historyFile}`));
+    if (text !== '') return parseTimelineHistory(text, timelineId);
   }
   throw new LabError('source/unreadable', `${node} has no write-ahead log.`);
 }

@@ -13,14 +13,7 @@ export const diagramFonts = {
   smallMono: { size: 11, isMono: true },
 } as const;
 
-/**
- * The dimensions of a box (a switch or router) in the diagram, in world units.
- * `head` and `row`: the heights of the header and of a row.
- * `foot`: the padding below the last row.
- * `side`: the padding at the left and right.
- * `text`: the offset at which a row's text starts.
- * `gap`: the space between two texts.
- */
+/** The dimensions of a box (a switch or router) in the diagram, in pixels at a zoom of 100 %. */
 export const boxMeasures = { head: { switch: 34, router: 54 }, row: 24, foot: 3, side: 12, text: 36, gap: 10 } as const;
 
 /** The possible widths of a box. There are few, so that most changes of a text do not change the layout. */
@@ -35,16 +28,17 @@ export const getMaxTextWidth = (texts: readonly string[], font: Parameters<typeo
 /** Computes the size of a switch's or router's box from its texts and its number of rows. */
 export function measureDiagramBox({ kind, name, detail, rows }: DiagramBox): BoxSize {
   const { head, row, foot, side, text, gap } = boxMeasures;
-  const ports = rows.filter(({ id }) => id !== null);
+  const portRows = rows.filter(({ id }) => id !== null);
   const namesWidth = getMaxTextWidth(
-    ports.map((port) => port.name),
+    portRows.map((port) => port.name),
     diagramFonts.bold,
   );
   const addressesWidth = getMaxTextWidth(
-    ports.map((port) => port.address),
+    portRows.map((port) => port.address),
     diagramFonts.mono,
   );
-  // A switch has its name and detail text side by side. A router has them one above the other, beside a square icon.
+  // A switch has its name and detail text side by side. A router has them one above the other, beside a square icon
+  // that is as wide as the header is high.
   const titleWidth =
     kind === 'switch'
       ? text + estimateTextWidth(name, diagramFonts.switch) + gap + estimateTextWidth(detail.text, diagramFonts.mono)
@@ -52,14 +46,14 @@ export function measureDiagramBox({ kind, name, detail, rows }: DiagramBox): Box
         Math.max(estimateTextWidth(name, diagramFonts.router), estimateTextWidth(detail.text, diagramFonts.plain));
   const neededWidth = Math.max(titleWidth, text + namesWidth + gap + addressesWidth + gap + statusWidthReserve) + side;
   // A router's corners are rounder, so its last row needs more padding below.
-  const bottomPadding = (kind === 'router' ? 4 : 1) * foot;
+  const paddingBelowRows = (kind === 'router' ? 4 : 1) * foot;
   return {
     width: boxWidths.find((width) => width >= neededWidth) ?? Math.max(...boxWidths),
-    height: head[kind] + (rows.length === 0 ? 0 : rows.length * row + bottomPadding),
+    height: head[kind] + (rows.length === 0 ? 0 : rows.length * row + paddingBelowRows),
   };
 }
 
-/** The largest text scale at which the labels of lines are shown. */
+/** The largest text scale at which the labels of lines are shown. Texts are scaled up as the user zooms out. */
 export const maxLabelScale = 1.35;
 
 /** Computes the size to reserve for a line's label, so that every status it can have fits. */

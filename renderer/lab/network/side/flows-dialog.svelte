@@ -29,21 +29,21 @@
   let filter = $state('');
   let filterInput = $state<HTMLElement | null>(null);
   const matchingFlows = $derived.by(() => {
-    const needle = filter.trim().toLowerCase();
+    const searchText = filter.trim().toLowerCase();
     const allFlows = response?.flows ?? [];
     return allFlows.filter(({ stage, match, actions }) =>
-      `${stage} ${match} ${actions}`.toLowerCase().includes(needle),
+      `${stage} ${match} ${actions}`.toLowerCase().includes(searchText),
     );
   });
   const shownFlows = $derived(matchingFlows.slice(0, maxRows));
 
   onMount(() => {
-    const closed = new AbortController();
-    lab.client.call('network.flows', { lab: lab.name, id }, closed.signal).then(
+    const requestAborter = new AbortController();
+    lab.client.call('network.flows', { lab: lab.name, id }, requestAborter.signal).then(
       (flows) => (response = { ...flows, at: lab.presentTime }),
       (failure: unknown) => (error = toWireError(failure)),
     );
-    return () => closed.abort();
+    return () => requestAborter.abort();
   });
 </script>
 

@@ -19,35 +19,36 @@
   // routers on its path), and the ACLs of one hop.
   const lab = getLab();
   const network = getNetwork();
-  const { trace } = network;
+  const { trace: tracer } = network;
   const words = networkWords.trace;
   onMount(network.requestNetwork);
 
-  let showsOutput = $state(false);
-  const lastResult = $derived(trace.last);
-  const marks = { works: 'ok', fails: 'danger', unknown: 'warn' } as const;
+  let isOutputDialogOpen = $state(false);
+  const lastResult = $derived(tracer.last);
+  const markByVerdict = { works: 'ok', fails: 'danger', unknown: 'warn' } as const;
   /** The hops to list. Those of the reply are included only if it stops somewhere. */
   const hops = $derived.by(() => {
     const { hops: outbound = [], answer: reply = [] } = lastResult?.trace ?? {};
     return findStoppingHop(reply) === undefined ? outbound : [...outbound, ...reply];
   });
   /**
-   * The index of the hop whose ACLs are shown. It defaults to the hop that decided the result, and the user can choose
-   * another until the next trace.
+   * The index of the hop whose ACLs are shown, or -1. It defaults to the hop that decided the result, and the user can
+   * choose another until the next trace.
    */
-  let explainedIndex = $derived.by(() => {
+  let aclHopIndex = $derived.by(() => {
     if (lastResult === null) return -1;
     const replyStop = findStoppingHop(lastResult.trace.answer);
     return replyStop === undefined ? findDecidingHop(lastResult.network, hops) : hops.indexOf(replyStop);
   });
   /** The hop whose ACLs are shown, or undefined if that hop has none. */
-  const explainedHop = $derived.by(() => {
-    const hop = hops[explainedIndex];
+  const aclHop = $derived.by(() => {
+    const hop = hops[aclHopIndex];
     return lastResult !== null && hop !== undefined && listHopAcls(lastResult.network, hop).length > 0
       ? hop
       : undefined;
   });
-  const formHint = $derived(trace.from === '' ? words.noPorts : words.hint);
+  const hasSourcePort = $derived(tracer.from !== '');
+  const formHint = $derived(hasSourcePort ? words.hint : words.noPorts);
   const noNetworkText = $derived(
     network.error?.message ??
       networkWords.view[lab.liveView?.logical.nb.answers === true ? 'loading' : 'noResponseYet'],
@@ -55,40 +56,41 @@
 </script>
 
 <div class="trace">
-  {#if trace.from !== '' || lastResult !== null}
+  {#if hasSourcePort || lastResult !== null}
     <div class="bar">
-      {#if trace.from !== ''}<PacketForm {trace} />{/if}
+      {#if hasSourcePort}<PacketForm trace={tracer} />{/if}
       <div class="result">
         <p role="status">
-          {#if trace.running !== null}<Mark kind="run" />{trace.running.sends ? words.sending : words.tracing}
+          {#if tracer.running !== null}<Mark kind="run" />{tracer.running.sends ? words.sending : words.tracing}
           {:else if lastResult !== null}
             {@const { verdict, headline } = lastResult.trace}
-            <Mark kind={trace.isOutdated ? 'todo' : marks[verdict]} />
-            <b class="cut" title={headline} class:c-danger={verdict === 'fails' && !trace.isOutdated}>{headline}</b>
+            <Mark kind={tracer.isOutdated ? 'todo' : markByVerdict[verdict]} />
+            <b class="cut" title={headline} class:c-danger={verdict === 'fails' && !tracer.isOutdated}>{headline}</b>
           {/if}
         </p>
         {#if lastResult !== null}
           <span class="dim age">{words.age(lab.presentTime - lastResult.trace.at)}</span>
-          {#if lastResult.trace.rulesMayDiffer}<Button onclick={() => void trace.run('rules')}>
+          {#if lastResult.trace.rulesMayDiffer}<Button onclick={() => void tracer.run('rules')}>
               {words.rules}
             </Button>{/if}
-          {#if lastResult.trace.simulation !== null}<Button onclick={() => (showsOutput = true)}>
+          {#if lastResult.trace.simulation !== null}<Button onclick={() => (isOutputDialogOpen = true)}>
               {words.output}
             </Button>{/if}
         {/if}
-        {#if lastResult !== null || trace.running !== null}
-          <Button kind="quiet" small icon={X} name={words.clear} onclick={() => trace.clear()} />
+        {#if lastResult !== null || tracer.running !== null}
+          <Button kind="quiet" small icon={X} name={words.clear} onclick={() => tracer.clear()} />
         {/if}
       </div>
     </div>
   {/if}
   <div role="status">
-    {#if trace.isOutdated}<p class="note warn"><Mark kind="warn" size={14} />{words.changed}</p>{/if}
-    <!-- If the packet was also sent for real, `agrees` says whether the outcome matches the simulation. -->
+    {#if tracer.isOutdated}<p class="note warn"><Mark kind="warn" size={14} />{words.changed}</p>{/if}
+    <!-- The outcome of the real packet, if one was sent. -->
     {#if lastResult?.trace.sent}
       {@const { agrees, text } = lastResult.trace.sent}
-      <p class="note" class:warn={agrees !== true}>
-        <Mark kind={agrees === true ? 'ok' : 'warn'} size={14} /><span><Unbroken {text} /></span>
+      {@const matchesSimulation = agrees === true}
+      <p class="note" class:warn={!matchesSimulation}>
+        <Mark kind={matchesSimulation ? 'ok' : 'warn'} size={14} /><span><Unbroken {text} /></span>
       </p>
     {/if}
     {#each listTraceWarnings(hops) as text (text)}
@@ -96,26 +98,28 @@
     {/each}
   </div>
   {#if lastResult !== null}
-    <div class="body" class:both={explainedHop !== undefined}>
+    <div class="body" class:both={aclHop !== undefined}>
       <HopList
         {hops}
         answerAt={lastResult.trace.hops.length}
-        explained={explainedIndex}
+        explained={aclHopIndex}
         onChoose={(hop, index) => {
-          if (listHopAcls(lastResult.network, hop).length > 0) explainedIndex = index;
+          if (listHopAcls(lastResult.network, hop).length > 0) aclHopIndex = index;
           network.select(hop.id);
         }}
       />
-      {#if explainedHop !== undefined}<AclList network={lastResult.network} hop={explainedHop} />{/if}
+      {#if aclHop !== undefined}<AclList network={lastResult.network} hop={aclHop} />{/if}
     </div>
-    {#if showsOutput && lastResult.trace.simulation !== null}
-      <OutputDialog simulation={lastResult.trace.simulation} onClose={() => (showsOutput = false)} />
+    {#if isOutputDialogOpen && lastResult.trace.simulation !== null}
+      <OutputDialog simulation={lastResult.trace.simulation} onClose={() => (isOutputDialogOpen = false)} />
     {/if}
-  {:else if trace.error !== null}
+  {:else if tracer.error !== null}
     <p class="note danger" role="alert">
-      <Mark kind="danger" size={14} /><span><RichText text={`${trace.error.message} ${trace.error.fix ?? ''}`} /></span>
+      <Mark kind="danger" size={14} /><span>
+        <RichText text={`${tracer.error.message} ${tracer.error.fix ?? ''}`} />
+      </span>
     </p>
-  {:else if trace.running === null}
+  {:else if tracer.running === null}
     <p class="hint">{network.live === null ? noNetworkText : formHint}</p>
   {/if}
 </div>

@@ -41,22 +41,23 @@ export const startServersAction = nodeAction({
       throw new LabError('node/not-running', `${node} does not run.`, { field: 'node', fix: `Start ${node}.` });
     const databasesToStart = activeBackupDatabases.filter((database) => {
       const replica = findReplica(findOvnDatabaseView(view, database), node);
-      // With the kind `none`, the node responds but has no replica yet.
-      return replica?.answers !== true || replica.kind === 'none';
+      const respondsWithReplica = replica?.answers === true && replica.kind !== 'none';
+      return !respondsWithReplica;
     });
     if (databasesToStart.length === 0) {
       throw new LabError('input/invalid', `The servers of ${node} are running.`, { field: 'node' });
     }
-    // A stopped server may have rows of its own: it can have been made a second active server by hand, which does not
-    // change its saved role. It would then start as a backup and discard those rows, so its file is backed up first.
-    const databasesToBackUp = databasesToStart.filter(
+    // A stopped server may have rows of its own, if a user made it a second active server by hand. That does not change
+    // its saved role, so it would start as a backup and discard those rows. A copy of its file is therefore saved
+    // first.
+    const databasesToSaveFirst = databasesToStart.filter(
       (one) =>
         findReplica(findOvnDatabaseView(view, one), node)?.kind === 'stopped' && listActiveNodes(view, one).length > 0,
     );
     return [
-      ...checkFilesSteps(request, databasesToStart),
+      ...buildFileGuardSteps(request, databasesToStart),
       commandsStep('start', `Start the servers of ${node}`, [
-        [...databasesToBackUp.map((database) => backUpDatabaseFile(node, database)), startWithSavedOptions(node)],
+        [...databasesToSaveFirst.map((database) => backUpDatabaseFile(node, database)), startWithSavedOptions(node)],
       ]),
       {
         kind: 'wait',
@@ -83,17 +84,17 @@ export const startServersAction = nodeAction({
 });
 
 /** Returns the guard steps that refuse to start a server whose database file is gone. */
-function checkFilesSteps(request: NodeActionRequest, stopped: readonly OvnDatabase[]): readonly Step[] {
+function buildFileGuardSteps(request: NodeActionRequest, databasesToStart: readonly OvnDatabase[]): readonly Step[] {
   const { node } = request;
-  const changes = stopped
+  const changes = databasesToStart
     .flatMap((database) => findOvnDatabaseView(requireActiveBackupView(request), database) ?? [])
     .map((database) => ({ does: 'start', database, node }) as const);
-  const guarded = {
+  const guardInput = {
     changes,
     comparer: activeBackupReplicaComparer,
     consent: getActionConsent('start-servers', request),
   };
-  return guardSteps('files', guarded, `Check that ${node} still has its files`);
+  return guardSteps('files', guardInput, `Check that ${node} still has its files`);
 }
 
 /** The action `start-northd`: starts northd on the node with the active Northbound. */
@@ -107,10 +108,17 @@ export const startNorthdAction: RecipeAction = {
     parameters: [],
   },
   plan: (request: ActionRequest): readonly Step[] => {
-    const active = getActiveNodeAddresses(requireActiveBackupView(request), request.subnets);
-    requireRespondingServers(request, active.nb.node, activeBackupDatabases);
-    const { stop, start } = planNorthdMove(requireActiveBackupView(request), active.nb, active.sb);
-    return [...stopNorthdStep(stop), commandsStep('start-northd', `Start northd on ${active.nb.node}`, [start])];
+    const activeServers = getActiveNodeAddresses(requireActiveBackupView(request), request.subnets);
+    requireRespondingServers(request, activeServers.nb.node, activeBackupDatabases);
+    const { stop: nodesWithOldNorthd, start: startCommands } = planNorthdMove(
+      requireActiveBackupView(request),
+      activeServers.nb,
+      activeServers.sb,
+    );
+    return [
+      ...stopNorthdStep(nodesWithOldNorthd),
+      commandsStep('start-northd', `Start northd on ${activeServers.nb.node}`, [startCommands]),
+    ];
   },
 };
 

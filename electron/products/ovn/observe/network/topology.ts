@@ -14,8 +14,8 @@ import type { SouthboundIndex } from './southbound-index.ts';
 import { resolveReferences } from './rows.ts';
 
 /**
- * Builds the summary of the logical network that is part of a lab's view: switches, routers, ports and chassis, each
- * sorted by name.
+ * Builds the outline of the logical network for a lab's view: switches, routers, ports and chassis, each sorted by
+ * name.
  */
 export function buildLogicalOutline(
   northbound: OvsdbTables,
@@ -28,14 +28,19 @@ export function buildLogicalOutline(
     ...routers.flatMap((parent) => listPorts(parent, northbound, 'Logical_Router_Port', southboundIndex)),
   ];
   return {
-    switches: sortByName(switches.map((row) => ({ ...summariseParent(row), ...readRowAlias('Logical_Switch', row) }))),
-    routers: sortByName(routers.map((row) => ({ ...summariseParent(row), ...readRowAlias('Logical_Router', row) }))),
+    switches: sortByName(
+      switches.map((row) => ({ ...summariseSwitchOrRouter(row), ...readRowAlias('Logical_Switch', row) })),
+    ),
+    routers: sortByName(
+      routers.map((row) => ({ ...summariseSwitchOrRouter(row), ...readRowAlias('Logical_Router', row) })),
+    ),
     ports: sortByName(ports),
     chassis: sortByName(southboundIndex.chassis),
   };
 }
 
-function summariseParent(row: OvsdbRow): { name: string; ports: number } {
+/** Returns the name of a switch or router, and its number of ports. */
+function summariseSwitchOrRouter(row: OvsdbRow): { name: string; ports: number } {
   return { name: readStringColumn(row['name']), ports: readUuidColumn(row['ports']).length };
 }
 
@@ -51,29 +56,29 @@ function listPorts(
 ): readonly LogicalPortView[] {
   return resolveReferences(northbound, table, parent['ports']).map(([, row]) => {
     const name = readStringColumn(row['name']);
-    const { place = null, up: isBoundUp = null } = southboundIndex.binding(name) ?? {};
+    const { place: boundChassis = null, up: isBoundUp = null } = southboundIndex.binding(name) ?? {};
     const isSwitchPort = table === 'Logical_Switch_Port';
-    const node = place?.node ?? null;
+    const node = boundChassis?.node ?? null;
     // Both databases still report a port as `up` after its node has died, so the node's state takes precedence.
-    const isNodeDown = node !== null && place?.runs === false;
+    const isNodeDown = node !== null && boundChassis?.runs === false;
     const reportedUp = isSwitchPort ? readBooleanColumn(row['up']) : isBoundUp;
     const up = isNodeDown ? false : reportedUp;
     const addresses = isSwitchPort
       ? readStringsColumn(row['addresses'])
       : [readStringColumn(row['mac']), ...readStringsColumn(row['networks'])];
     const type = isSwitchPort ? readStringColumn(row['type']) : '';
-    const peer = type === 'router' ? readMapColumn(row['options']).get('router-port') : undefined;
-    const dynamic = readStringColumn(row['dynamic_addresses']);
+    const peerRouterPort = type === 'router' ? readMapColumn(row['options']).get('router-port') : undefined;
+    const dynamicAddresses = readStringColumn(row['dynamic_addresses']);
     const requestedChassis = readMapColumn(row['options']).get('requested-chassis');
-    const childOf = readStringColumn(row['parent_name']);
+    const parentPortName = readStringColumn(row['parent_name']);
     const interfaceVersion = readMapColumn(row['options']).get('iface-id-ver');
     const optionalFields = {
       ...(isSwitchPort && readRowAlias(table, row)),
-      ...(dynamic !== '' && { dynamic }),
-      ...(peer !== undefined && { peer }),
+      ...(dynamicAddresses !== '' && { dynamic: dynamicAddresses }),
+      ...(peerRouterPort !== undefined && { peer: peerRouterPort }),
       ...(requestedChassis !== undefined && { asksFor: requestedChassis }),
       ...(interfaceVersion !== undefined && { interfaceVersion }),
-      ...(childOf !== '' && { childOf }),
+      ...(parentPortName !== '' && { childOf: parentPortName }),
     };
     return { name, parent: readStringColumn(parent['name']), type, addresses, ...optionalFields, node, up };
   });

@@ -17,21 +17,24 @@ export interface ReportedRole {
   readonly node: string;
   /** The role as printed, e.g. `Promoted`. */
   readonly role: string;
-  /** The reporting node: the node itself if it responds, otherwise that of {@link chooseBestReport}. */
+  /**
+   * The reporting node: `node` itself if its Pacemaker responds, otherwise the node that {@link chooseBestReport}
+   * chooses.
+   */
   readonly reportedBy: string;
 }
 
 /**
- * Chooses the report that stands for the whole cluster. It comes from a node that responds, preferably one in the
- * partition with a quorum, then one that is connected, then the designated controller (DC). Returns null if Pacemaker
- * responds on no node.
+ * Chooses the report that stands for the whole cluster, among the nodes on which Pacemaker responds. In this order, it
+ * prefers a node that is in the partition with a quorum, that is connected, and that is the designated controller (DC).
+ * Returns null if Pacemaker responds on no node.
  */
 export function chooseBestReport<T extends NodeReport>(reports: readonly T[]): T | null {
-  // Lower is better, and each criterion outweighs all later ones.
-  const rank = ({ node, cut, clusterView }: T) =>
+  // Each criterion outweighs all later ones.
+  const getPenalty = ({ node, cut, clusterView }: T) =>
     (clusterView?.pacemaker?.quorate === true ? 0 : 4) + (cut ? 2 : 0) + (clusterView?.pacemaker?.dc === node ? 0 : 1);
-  const usable = reports.filter(({ answers, clusterView }) => answers && clusterView?.pacemaker != null);
-  return usable.toSorted((a, b) => rank(a) - rank(b))[0] ?? null;
+  const reportsWithPacemaker = reports.filter(({ answers, clusterView }) => answers && clusterView?.pacemaker != null);
+  return reportsWithPacemaker.toSorted((a, b) => getPenalty(a) - getPenalty(b))[0] ?? null;
 }
 
 /**
@@ -39,9 +42,9 @@ export function chooseBestReport<T extends NodeReport>(reports: readonly T[]): T
  * cluster is known, so only an unresponsive DC is listed.
  */
 export function listUnresponsivePacemakers(reports: readonly NodeReport[]): readonly string[] {
-  const best = chooseBestReport(reports);
+  const bestReport = chooseBestReport(reports);
   return reports
-    .filter(({ node }) => best === null || best.clusterView?.pacemaker?.dc === node)
+    .filter(({ node }) => bestReport === null || bestReport.clusterView?.pacemaker?.dc === node)
     .filter(({ answers, clusterView }) => answers && clusterView?.unresponsiveDaemons.includes('pacemaker') === true)
     .map(({ node }) => node);
 }
@@ -51,17 +54,20 @@ export function listUnresponsivePacemakers(reports: readonly NodeReport[]): read
  * failure both sides can have a promoted server. The best report is the source for all other nodes.
  */
 export function listReportedRoles(reports: readonly NodeReport[]): readonly ReportedRole[] {
-  const best = chooseBestReport(reports);
+  const bestReport = chooseBestReport(reports);
   return reports.flatMap((report) => {
-    const by = report.answers && report.clusterView?.pacemaker != null ? report : best;
-    const instances = by?.clusterView?.pacemaker?.instances ?? [];
+    const sourceReport = report.answers && report.clusterView?.pacemaker != null ? report : bestReport;
+    const instances = sourceReport?.clusterView?.pacemaker?.instances ?? [];
     return instances
       .filter(({ nodes, role }) => nodes.includes(report.node) && role !== 'Stopped')
-      .map(({ id, role }) => ({ resource: id, node: report.node, role, reportedBy: by?.node ?? '' }));
+      .map(({ id, role }) => ({ resource: id, node: report.node, role, reportedBy: sourceReport?.node ?? '' }));
   });
 }
 
-/** Groups instances by the id of their resource. */
+/**
+ * Groups resource instances by their `id`, which is that of their resource and so is shared by the instances of a
+ * clone.
+ */
 export function groupInstancesByResource(
   instances: readonly ResourceInstance[],
 ): ReadonlyMap<string, readonly ResourceInstance[]> {

@@ -12,5 +12,11 @@ export const databaseClone = `${databaseResource}-master`;
  */
 export const waitUntilIdleScript = '{ crm_resource --wait --timeout=60 || :; }';
 
-/** A fault step that runs an administrator's commands on the promoted node, then waits until Pacemaker is idle. */
-export const configureCluster = (run: string): FaultStep => ({ on: 'leader', run: `${run}\n${waitUntilIdleScript}` });
+/**
+ * Builds a fault step that runs an administrator's commands on the leader (the promoted node), then waits until
+ * Pacemaker is idle.
+ */
+export const configureCluster = (commands: string): FaultStep => ({
+  on: 'leader',
+  run: `${commands}\n${waitUntilIdleScript}`,
+});

@@ -12,47 +12,50 @@ import { goQuote } from './go-text.ts';
 
 /** The input of a call. Parts that the endpoint does not use can be left out. */
 export type CallInput<E extends Endpoint> = Partial<ApiInput<E>> & {
-  /** The timeout in seconds. Default: 60. */
+  /** Default: 60. */
   readonly timeout?: number;
 };
 
 /**
- * Returns the path of the control socket, in the directory given by `--state-dir`, by the variable `STATE_DIR`, or by
- * default.
+ * Returns the path of the control socket. Its directory is the first of these that is not empty: the option
+ * `--state-dir`, the variable `STATE_DIR`, and the default.
  */
-export function getControlSocketPath(flag: string, environment: Readonly<Record<string, string | undefined>>): string {
-  return `${flag || environment['STATE_DIR'] || DEFAULT_STATE_DIR}/${CONTROL_SOCKET}`;
+export function getControlSocketPath(
+  stateDirOption: string,
+  environment: Readonly<Record<string, string | undefined>>,
+): string {
+  return `${stateDirOption || environment['STATE_DIR'] || DEFAULT_STATE_DIR}/${CONTROL_SOCKET}`;
 }
 
-/** The `microovn` command's client of this node's daemon, which it reaches over the control socket. */
+/** The client with which the `microovn` command calls this node's daemon, over the control socket. */
 export class DaemonClient {
   constructor(
-    private readonly socket: string,
+    private readonly socketPath: string,
     private readonly trace?: (line: string) => void,
   ) {}
 
   /**
    * Calls one endpoint.
    * @throws DaemonError if the daemon responds with an error
-   * @throws CommandError with Go's message if it does not respond, e.g. `Get "http://control.socket/1.0/services": dial
-   * unix /var/…/control.socket: connect: no such file or directory`
+   * @throws CommandError if it does not respond. The message imitates the real MicroOVN, which is written in Go, e.g.
+   *   `Get "http://control.socket/1.0/services": dial unix /var/…/control.socket: connect: no such file or directory`
    */
   async call<E extends Endpoint>(endpoint: E, input: CallInput<E> = {}): Promise<MicroOvnApi[E]['response']> {
     const [method = '', template = ''] = endpoint.split(' ');
     const path = withQuery(withParameters(template, input.params ?? {}), input.query ?? {});
     const startedAt = performance.now();
-    const response = await this.request(method, path, input.body ?? null, input.timeout ?? DEFAULT_TIMEOUT_SECONDS);
+    const response = await this.sendRequest(method, path, input.body ?? null, input.timeout ?? DEFAULT_TIMEOUT_SECONDS);
     this.trace?.(`${method} ${path}: ${String(response.status)} in ${(performance.now() - startedAt).toFixed(0)} ms`);
     if (response.status === 200) return JSON.parse(response.body) as MicroOvnApi[E]['response'];
     throw new DaemonError(response.status, parseErrorText(response.status, response.body));
   }
 
-  private async request(method: string, path: string, body: unknown, timeoutSeconds: number) {
+  private async sendRequest(method: string, path: string, body: unknown, timeoutSeconds: number) {
     // Loaded only when needed, so that the help and error messages appear faster.
     const { request } = await import('node:http');
     const payload = body === null ? '' : JSON.stringify(body);
     const options = {
-      socketPath: this.socket,
+      socketPath: this.socketPath,
       method,
       path,
       agent: false,
@@ -75,9 +78,9 @@ export class DaemonClient {
       });
     } catch (thrown) {
       // Go writes `GET` as `Get`.
-      const verb = method.charAt(0) + method.slice(1).toLowerCase();
+      const goMethodName = method.charAt(0) + method.slice(1).toLowerCase();
       const url = goQuote(`http://${CONTROL_SOCKET}${path}`);
-      throw new CommandError(`${verb} ${url}: ${this.describeFailure(thrown)}`, { cause: thrown });
+      throw new CommandError(`${goMethodName} ${url}: ${this.describeFailure(thrown)}`, { cause: thrown });
     }
   }
 
@@ -92,7 +95,7 @@ export class DaemonClient {
       EACCES: 'permission denied',
     };
     if (syscall === 'connect') {
-      return `dial unix ${this.socket}: connect: ${goMessagesByCode[code as keyof typeof goMessagesByCode] ?? thrown.message}`;
+      return `dial unix ${this.socketPath}: connect: ${goMessagesByCode[code as keyof typeof goMessagesByCode] ?? thrown.message}`;
     }
     return code === 'ECONNRESET' ? 'EOF' : thrown.message;
   }
