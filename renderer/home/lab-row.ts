@@ -117,7 +117,7 @@ function selectContent(lab: LabSummary, facts: LabRowFacts): LabRowContent {
       ...base,
       mark: 'todo',
       group: runningCount > 0 ? 'running' : 'stopped',
-      headline: computeVerdict(lab, 0).text,
+      headline: computeVerdict(lab, /* now */ 0).text,
     };
   if (lab.warnings[0]?.code === 'proof/interrupted') return { ...base, ...buildIncompleteContent(lab) };
 
@@ -145,7 +145,7 @@ function selectHealthContent(lab: LabSummary, facts: LabRowFacts): LabRowContent
   const runningCount = countRunningNodes(lab);
   const base = buildDefaultContent(lab);
   const verdictInput = { ...lab, nodes: facts.nodes ?? lab.nodes, databases };
-  const verdict = computeVerdict(verdictInput, 0);
+  const verdict = computeVerdict(verdictInput, /* now */ 0);
   const severity = getVerdictSeverity(verdict);
   const actions = facts.actions ?? [];
   const [remedy] = listRepairs(verdictInput, actions);

@@ -4,9 +4,8 @@ import { words } from './words.ts';
 /** Opens a web page in a new tab, after a confirmation. Ignores links that are not safe to open. */
 export async function openLink({ questions }: Shell, url: string): Promise<void> {
   if (!isWebLink(url)) return;
-  // `go` and `keep` are the titles of the confirm and cancel buttons.
-  const { openLink: title, openLinkGo: go, cancel: keep } = words.common;
-  if (await questions.ask({ title, lead: url, cancelTitle: keep, confirmTitle: go }))
+  const { openLink: title, openLinkGo: confirmTitle, cancel: cancelTitle } = words.common;
+  if (await questions.ask({ title, lead: url, cancelTitle, confirmTitle }))
     window.open(url, '_blank', 'noopener,noreferrer');
 }
 

@@ -8,33 +8,30 @@ export const formatExperimentDuration = (ms: number): string =>
 /** Formats a time since the start of an experiment, e.g. `3.84 s`. */
 export const formatExperimentTime = (ms: number): string => `${(ms / 1000).toFixed(2)} s`;
 
-/**
- * States an experiment's result in one sentence. Null while there is no result. The verdict `kept` means that no
- * acknowledged write was lost.
- */
+/** States an experiment's result in one sentence. Null while there is no result. */
 export function describeExperimentVerdict({ verdict, writes, why }: ExperimentView): string | null {
   const { acknowledged, lost } = writes;
   if (verdict === null) return null;
   if (verdict === 'unknown') return `Unknown whether writes were lost: ${why ?? ''}`;
   const ofTotal = `of ${acknowledged} acknowledged ${plural(acknowledged, 'write', 'writes')}`;
-  return verdict === 'kept'
-    ? `None ${ofTotal} was lost`
-    : `${lost} ${ofTotal} ${plural(lost ?? 0, 'was', 'were')} lost`;
+  const hasLostNothing = verdict === 'kept';
+  return hasLostNothing ? `None ${ofTotal} was lost` : `${lost} ${ofTotal} ${plural(lost ?? 0, 'was', 'were')} lost`;
 }
 
 /**
  * Lists an experiment's findings apart from its verdict, a sentence for each: lost writes, gaps, stale reads, and
- * unacknowledged writes that are in the database nonetheless (`unknownPresent`, `refusedPresent`). A gap is a period of
- * more than a second without a write that was acknowledged and survived.
+ * unacknowledged writes that are present in the database nonetheless. A gap is a period of more than a second without a
+ * lasting write, i.e. one that was acknowledged and not lost.
  */
 export function listExperimentFindings(view: ExperimentView): readonly string[] {
   const { writes, gaps, clients, readFrom } = view;
   if (view.verdict === null) return [];
+  const { unknown: unknownCount, unknownPresent: unknownPresentCount, refusedPresent: refusedPresentCount } = writes;
   const gapsMs = gaps.map(({ from, to }) => to - from);
   const totalGapMs = gapsMs.reduce((sum, length) => sum + length, 0);
   const longestGapText =
     gaps.length > 1 ? ` in all, and for ${formatExperimentDuration(Math.max(...gapsMs))} at most` : '';
-  const exist = (count: number) => plural(count, 'exists', 'exist');
+  const existsOrExist = (count: number) => plural(count, 'exists', 'exist');
   return [
     ...(view.complete ? [] : ['The schedule did not run to its end.']),
     ...view.lost.map(({ node, count, from, to }) =>
@@ -50,13 +47,13 @@ export function listExperimentFindings(view: ExperimentView): readonly string[] 
         ? []
         : [`Stale reads on ${node}: ${staleReads} of ${reads}, up to ${formatExperimentDuration(maxAge)} old.`],
     ),
-    ...(writes.unknown > 0 && writes.unknownPresent !== null
+    ...(unknownCount > 0 && unknownPresentCount !== null
       ? [
-          `Writes without an answer: ${writes.unknown}, of which ${writes.unknownPresent} ${exist(writes.unknownPresent)}.`,
+          `Writes without an answer: ${unknownCount}, of which ${unknownPresentCount} ${existsOrExist(unknownPresentCount)}.`,
         ]
       : []),
-    ...(writes.refusedPresent
-      ? [`Of the refused writes, ${writes.refusedPresent} ${exist(writes.refusedPresent)}.`]
+    ...(refusedPresentCount
+      ? [`Of the refused writes, ${refusedPresentCount} ${existsOrExist(refusedPresentCount)}.`]
       : []),
     ...(readFrom.length > 0 ? [`At the end, the rows were read on ${formatList(readFrom)}.`] : []),
   ];
@@ -64,30 +61,31 @@ export function listExperimentFindings(view: ExperimentView): readonly string[] 
 
 /** Builds the table of the clients. Its first row has the headings. */
 export function clientTable({ clients }: ExperimentView): readonly (readonly string[])[] {
-  const time = (ms: number | null | undefined) => (typeof ms === 'number' ? formatExperimentDuration(ms) : '-');
+  const formatDurationCell = (ms: number | null | undefined) =>
+    typeof ms === 'number' ? formatExperimentDuration(ms) : '-';
   return [
     ['Client', 'Acknowledged', 'Refused', 'Unknown', 'Lost', 'Median', 'Slowest', 'Reads', 'Stale', 'Oldest'],
     ...clients.map((client) => [
       client.node,
       ...[client.acknowledged, client.refused, client.unknown, client.lost ?? '-'].map(String),
-      time(client.latency?.median),
-      time(client.latency?.max),
+      formatDurationCell(client.latency?.median),
+      formatDurationCell(client.latency?.max),
       ...[client.reads, client.staleReads ?? '-'].map(String),
-      time(client.maxAge),
+      formatDurationCell(client.maxAge),
     ]),
   ];
 }
 
 /** Builds the table of the faults. Its first row has the headings. */
 export function faultTable({ faults }: ExperimentView): readonly (readonly string[])[] {
-  const moment = (ms: number | null) => (ms === null ? '-' : formatExperimentTime(ms));
+  const formatTimeCell = (ms: number | null) => (ms === null ? '-' : formatExperimentTime(ms));
   return [
     ['Fault or action', 'Begun', 'In place', 'Ended'],
     ...faults.map(({ kind, title, from, inPlace, to }) => [
       title,
-      moment(from),
-      moment(kind === 'action' ? null : inPlace),
-      moment(to),
+      formatTimeCell(from),
+      formatTimeCell(kind === 'action' ? null : inPlace),
+      formatTimeCell(to),
     ]),
   ];
 }

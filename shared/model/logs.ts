@@ -20,21 +20,21 @@ export interface LogLine {
   readonly text: string;
 }
 
-/** Why logs are missing now. */
+/** A note that says why logs are missing now. */
 export interface LogNote {
-  /** Null if it is about the whole lab. */
+  /** Null if the note is about the whole lab. */
   readonly node: string | null;
   /** Whole sentences. */
   readonly text: string;
-  /** False if nothing has failed, and there is just nothing to read. */
+  /** False if there is just nothing to read. */
   readonly failed: boolean;
 }
 
 /** A value of the topic `logs`. */
 export interface LogBatch {
   /**
-   * True for the first batch. That batch has the end of every log, and replaces any lines that a client has from before
-   * a reconnect. Later batches have only the new lines.
+   * True for the first batch of a subscription. It has the latest lines of every log, and replaces any lines that the
+   * client has from an earlier connection. Later batches have only the new lines.
    */
   readonly first: boolean;
   /** Oldest first. */
@@ -42,7 +42,10 @@ export interface LogBatch {
   /** The names of all logs that the recipe has. */
   readonly files: readonly string[];
   readonly notes: readonly LogNote[];
-  /** Before this time, lines are missing because a log was too long. Null if none are. */
+  /**
+   * The time from which no lines are missing. Earlier lines were dropped because a log was too long. Null if none were
+   * dropped.
+   */
   readonly completeFrom: Millis | null;
 }
 
@@ -52,7 +55,7 @@ export const maxLogLines = 50_000;
 /** Sorts lines by time. Lines of the same time keep their order. */
 export const sortLogLines = (lines: readonly LogLine[]): readonly LogLine[] => lines.toSorted((a, b) => a.at - b.at);
 
-/** Returns the later of two values of `completeFrom`. */
+/** Returns the later of two times, ignoring null. */
 export const getLaterTime = (a: Millis | null, b: Millis | null): Millis | null =>
   a === null || b === null ? (a ?? b) : Math.max(a, b);
 
@@ -85,15 +88,14 @@ export interface LogFilter {
 /** The lines that pass a filter. */
 export function filterLogs(lines: readonly LogLine[], filter: LogFilter): readonly LogLine[] {
   const minLevel = logLevels.indexOf(filter.level ?? 'debug');
-  const words = (filter.text ?? '').toLowerCase().match(/\S+/g) ?? [];
-  // A missing criterion defaults to the line's own value, so every line passes that test.
+  const searchTerms = (filter.text ?? '').toLowerCase().match(/\S+/g) ?? [];
   return lines.filter(
     ({ at, node, file, level, text }) =>
-      node === (filter.node ?? node) &&
-      file === (filter.file ?? file) &&
+      (filter.node == null || node === filter.node) &&
+      (filter.file == null || file === filter.file) &&
       logLevels.indexOf(level) >= minLevel &&
-      at >= (filter.since ?? at) &&
-      at <= (filter.until ?? at) &&
-      words.every((word) => text.toLowerCase().includes(word)),
+      at >= (filter.since ?? -Infinity) &&
+      at <= (filter.until ?? Infinity) &&
+      searchTerms.every((term) => text.toLowerCase().includes(term)),
   );
 }

@@ -12,7 +12,6 @@ export interface CompletableCommand {
   /** The kind of each argument. The last argument repeats if `variadic` is set. */
   readonly arguments: readonly ('lab' | 'node' | 'action' | 'recipe' | 'shell' | 'snapshot' | 'verb' | 'other')[];
   readonly variadic: boolean;
-  /** The subcommands. */
   readonly verbs: readonly CompletableCommand[];
 }
 
@@ -25,43 +24,46 @@ const shells = ['bash', 'zsh', 'fish'] as const;
  * Returns the shell completions for the argument at the cursor. The cases, in order, are: the name of a command or
  * subcommand, the value of `--on`, an option, and a positional argument. For a positional argument, its kind (recipe,
  * lab, node and so on) decides which names are offered.
- * @param verbs the commands that are possible at the start of `argv`
+ * @param commands the commands that are possible at the start of `argv`
  * @param argv the arguments after `quorate`, up to and including the one at the cursor, which can be empty
  */
 export async function listCompletions(
   cli: CliContext,
-  verbs: readonly CompletableCommand[],
+  commands: readonly CompletableCommand[],
   argv: readonly string[],
 ): Promise<readonly string[]> {
   const argAtCursor = argv.at(-1) ?? '';
-  const preceding = argv.slice(0, -1);
-  const command = verbs.find((candidate) => candidate.name === preceding[0]);
-  if (!command) return preceding.length === 0 ? verbs.map(({ name }) => name) : [];
+  const precedingArgs = argv.slice(0, -1);
+  const command = commands.find((candidate) => candidate.name === precedingArgs[0]);
+  if (!command) return precedingArgs.length === 0 ? commands.map(({ name }) => name) : [];
   if (command.verbs.length > 0) return listCompletions(cli, command.verbs, argv.slice(1));
-  if (preceding.at(-1) === '--on') return (await cli.client.call('engine.places', {})).map(({ name }) => name);
+  if (precedingArgs.at(-1) === '--on') return (await cli.client.call('engine.places', {})).map(({ name }) => name);
   if (argAtCursor.startsWith('-')) return command.options;
   // The arguments after the command's name, without options and without the values of `--set` and `--set-file`.
-  const positionals = preceding
+  const positionals = precedingArgs
     .slice(1)
     .filter((arg, index, all) => !arg.startsWith('-') && !['--set', '--set-file'].includes(all[index - 1] ?? ''));
   const position = command.variadic ? Math.min(positionals.length, command.arguments.length - 1) : positionals.length;
   const declaredKind = command.arguments[position];
   // A node is expected after an option such as `--node`, and in every argument of `link` and `partition`.
   const takesNode =
-    nodeOptions.includes(preceding.at(-1) ?? '') ||
+    nodeOptions.includes(precedingArgs.at(-1) ?? '') ||
     (['link', 'partition'].includes(command.name) && declaredKind !== undefined);
   // The first argument is the lab, so a node can only come after it.
   const kind = position > 0 && takesNode ? 'node' : declaredKind;
   if (kind === 'recipe') {
-    const cards = await cli.client.call('recipe.list', {});
-    // `recipe remove`, `show` and `test` only take recipe folders of these origins. Other commands take any recipe.
+    const recipes = await cli.client.call('recipe.list', {});
+    // `recipe remove`, `recipe show` and `recipe test` only take recipe folders of these origins. Other commands take
+    // any recipe.
     const allowedOrigins = { remove: ['added'], show: ['added', 'shipped'], test: ['added', 'shipped'] }[command.name];
-    if (allowedOrigins === undefined) return cards.map((card) => card.kind);
-    return cards.filter(({ version }) => allowedOrigins.includes(version?.origin ?? '')).map((card) => card.kind);
+    if (allowedOrigins === undefined) return recipes.map(({ kind: recipeName }) => recipeName);
+    return recipes
+      .filter(({ version }) => allowedOrigins.includes(version?.origin ?? ''))
+      .map(({ kind: recipeName }) => recipeName);
   }
   const isExperimentArgument = command.name === 'experiment' && position === 1;
   if (isExperimentArgument) {
-    // Without candidates, the shell completes the names of files.
+    // Filter here, so that a path matches no name, and the shell falls back to completing file names.
     const names = (await cli.client.call('experiment.list', {})).map(({ name }) => name);
     return names.filter((name) => name.startsWith(argAtCursor));
   }
@@ -81,8 +83,8 @@ export async function listCompletions(
   const isLabWideAction = actions.some(({ id, on }) => id === positionals[1] && on === 'lab');
   // What remains is a node argument, which an action on the whole lab does not take.
   if (isLabWideAction) return [];
-  const { card } = await cli.client.call('lab.recipe', { lab: lab.name });
-  return [...lab.nodes.map((node) => node.name), ...listRoleNames(card?.databases ?? [])];
+  const { card: recipe } = await cli.client.call('lab.recipe', { lab: lab.name });
+  return [...lab.nodes.map((node) => node.name), ...listRoleNames(recipe?.databases ?? [])];
 }
 
 /**

@@ -5,11 +5,11 @@ import { listDetachedAddresses, parseRaftHost, getLabelledAddresses } from '../.
 /** The nodes of a lab as the engine last listed them, with look-ups by name and address for observers. */
 export class LabNodes {
   #all: readonly FoundNode[] = [];
-  #byAddress: ReadonlyMap<string, string> = new Map();
+  #nameByAddress: ReadonlyMap<string, string> = new Map();
 
   set(nodes: readonly FoundNode[]): void {
     this.#all = nodes;
-    this.#byAddress = new Map(
+    this.#nameByAddress = new Map(
       nodes.flatMap((node) => [...getLabelledAddresses(node).values()].map((address) => [address, node.node] as const)),
     );
   }
@@ -42,7 +42,7 @@ export class LabNodes {
 
   /** Returns the name of the node with this IP or Raft address, or null if it does not belong to the lab. */
   findByAddress(address: string): string | null {
-    return this.#byAddress.get(parseRaftHost(address)) ?? null;
+    return this.#nameByAddress.get(parseRaftHost(address)) ?? null;
   }
 
   /**
@@ -50,8 +50,10 @@ export class LabNodes {
    * others may be out of date.
    */
   preferConnected<T extends { readonly node: string }>(sources: readonly T[]): readonly T[] {
-    const cut = new Set(this.#all.filter((node) => listDetachedAddresses(node).length > 0).map(({ node }) => node));
-    const connected = sources.filter(({ node }) => !cut.has(node));
+    const cutNodes = new Set(
+      this.#all.filter((node) => listDetachedAddresses(node).length > 0).map(({ node }) => node),
+    );
+    const connected = sources.filter(({ node }) => !cutNodes.has(node));
     return connected.length > 0 ? connected : sources;
   }
 }

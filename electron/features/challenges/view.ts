@@ -16,16 +16,28 @@ function getViewState(record: ChallengeRecord): ChallengeView['state'] {
 }
 
 /**
- * Returns what the learner may see of a challenge: the report, the goals, the hints revealed so far, and the causes
- * only after its end.
+ * Returns what the learner may see of a challenge: the `report` of its symptom, the goals, and the hints revealed so
+ * far. The causes are only included once the challenge has ended.
  */
 export function buildChallengeView(record: ChallengeRecord): ChallengeView {
-  const { lab, recipe, level, seed, at, goals, checkedAt, setUp, endedAt, typed } = record;
+  const {
+    lab,
+    recipe,
+    level,
+    seed,
+    at,
+    goals,
+    checkedAt,
+    setUp,
+    endedAt,
+    typed: typedCommands,
+    hints: requestedHintCount,
+  } = record;
   const troubles = setUp?.troubles ?? [];
   const state = getViewState(record);
   const getTroublePrefix = (index: number) => (troubles.length > 1 ? `Trouble ${index + 1}: ` : '');
-  // `record.hints` is the number of hints that the learner has asked for. Giving up reveals them all.
-  const revealedKinds = state === 'given-up' ? hintKinds : hintKinds.slice(0, record.hints);
+  // Giving up reveals all hints.
+  const revealedKinds = state === 'given-up' ? hintKinds : hintKinds.slice(0, requestedHintCount);
   const hints = revealedKinds.map((kind) => ({
     kind,
     lines:
@@ -46,13 +58,17 @@ export function buildChallengeView(record: ChallengeRecord): ChallengeView {
     error:
       state === 'failed' ? { message: record.error ?? 'Quorate exited while the challenge was being set up.' } : null,
     report: setUp?.report ?? '',
-    ending: endedAt === null ? null : { at: endedAt, causes: troubles.map(({ cause }) => cause), typed },
+    ending: endedAt === null ? null : { at: endedAt, causes: troubles.map(({ cause }) => cause), typed: typedCommands },
   };
 }
 
-/** Returns the line that a challenge gets in Results. That of an abandoned challenge does not reveal its causes. */
+/**
+ * Returns the entry that a challenge gets on the Results page. If the challenge was abandoned, the entry does not
+ * reveal its causes.
+ */
 export function buildChallengeResult(record: ChallengeRecord, outcome: StoredChallenge['outcome']): StoredChallenge {
   const { lab, at, recipe, level, seed, hints, checks, goals, setUp, endedAt } = record;
+  const wasAbandoned = outcome === 'left';
   return {
     lab,
     at,
@@ -65,6 +81,6 @@ export function buildChallengeResult(record: ChallengeRecord, outcome: StoredCha
     until: endedAt ?? Date.now(),
     report: setUp?.report ?? '',
     hasErased: hasErased(goals),
-    causes: outcome === 'left' ? [] : (setUp?.troubles.map(({ cause }) => cause) ?? []),
+    causes: wasAbandoned ? [] : (setUp?.troubles.map(({ cause }) => cause) ?? []),
   };
 }

@@ -11,6 +11,7 @@ import type { CaptureStore } from '../captures/capture-store.ts';
 /** The maximum number of bytes of a pcap file in one response. */
 const chunkBytes = 2 ** 20;
 const maxConversations = 200;
+const maxPcapFiles = captureLimits.files;
 
 /**
  * Stores finished packet captures for the Results screen. Only the newest captures retain their pcap file, since each
@@ -34,11 +35,11 @@ export class CaptureResults {
     const { view, startedAt: at } = capture;
     const { packets, bytes, request, end, conversations } = view;
     const texts = { place: describeCaptureRequest(request), notes: formatCaptureNotes(view) };
-    const figures = { lab, at, packets, bytes, hasFailed: end?.reason === 'failed', ...texts };
+    const summary = { lab, at, packets, bytes, hasFailed: end?.reason === 'failed', ...texts };
     const { idOf } = resultKinds.capture;
-    await this.results.store('capture', figures, { traffic: conversations.slice(0, maxConversations) });
-    await new StateFile(this.#getPcapPath(idOf(figures))).write(capture.wholeFile);
-    const listNewestCaptures = () => this.results.lines.capture.list().slice(0, captureLimits.files);
+    await this.results.store('capture', summary, { traffic: conversations.slice(0, maxConversations) });
+    await new StateFile(this.#getPcapPath(idOf(summary))).write(capture.wholeFile);
+    const listNewestCaptures = () => this.results.lines.capture.list().slice(0, maxPcapFiles);
     await removeUnlistedFiles(
       this.#folder,
       () => listNewestCaptures().map((one) => toSafeFileName(idOf(one))),
@@ -47,20 +48,21 @@ export class CaptureResults {
   }
 
   /**
-   * Reads one chunk of a stored pcap file. `next` is the offset of the following chunk, or null at the end.
+   * Reads one chunk of a stored pcap file.
    * @throws LabError 'input/unknown' if the pcap file was deleted, Error of the file system
    */
   async readChunk(id: string, offsetBytes: number): Promise<PcapChunk> {
     const file = await open(this.#getPcapPath(id)).catch((error: NodeJS.ErrnoException) => {
       if (error.code !== 'ENOENT') throw error;
-      const fix = `Only the last ${captureLimits.files} captures keep theirs.`;
+      const fix = `Only the last ${maxPcapFiles} captures keep theirs.`;
       throw new LabError('input/unknown', 'The packets of this capture are gone.', { field: 'id', fix });
     });
     try {
       const { buffer, bytesRead } = await file.read(Buffer.alloc(chunkBytes), 0, chunkBytes, offsetBytes);
+      const isLastChunk = bytesRead < chunkBytes;
       return {
         base64: buffer.toString('base64', 0, bytesRead),
-        next: bytesRead < chunkBytes ? null : offsetBytes + chunkBytes,
+        next: isLastChunk ? null : offsetBytes + chunkBytes,
       };
     } finally {
       await file.close();

@@ -22,9 +22,9 @@ export const preseedCommand = (dialect: LxdDialect, node: string, text: readonly
   stdin: text,
 });
 
-/** Builds the command that blocks until the daemon serves its API. @param seconds the timeout */
-export const waitReadyCommand = (dialect: LxdDialect, node: string, seconds: number): NodeCommand =>
-  lxdAdminCommand(dialect, node, 'waitready', `--timeout=${seconds}`);
+/** Builds the command that blocks until the daemon serves its API. */
+export const waitReadyCommand = (dialect: LxdDialect, node: string, timeoutSeconds: number): NodeCommand =>
+  lxdAdminCommand(dialect, node, 'waitready', `--timeout=${timeoutSeconds}`);
 
 /**
  * Builds the command that runs an SQL statement on the `global` database (on any member; needs quorum) or on the node's
@@ -41,9 +41,8 @@ export const lxdSqlCommand = (
  * Builds the commands that reset a node to a fresh server. The first is a script that kills the daemon, stops dnsmasq,
  * deletes the bridges and unmounts everything below the data directory. The others delete the files and start the
  * daemon again.
- * The daemon is killed because a normal stop is not enough: runit (`sv`, the service manager) sends `CONT` together
- * with `TERM`, so a daemon that hangs in the middle of a join would continue with the join. `sv once` keeps runit from
- * restarting the killed daemon.
+ * A normal stop is not enough. It makes runit (`sv`) send `CONT` together with `TERM`, so a daemon that is suspended in
+ * the middle of a join would continue with the join. `sv once` keeps runit from restarting the killed daemon.
  * @param beforeErasing commands that run while the daemon is down and still has its files
  */
 export const resetNode = (
@@ -79,20 +78,17 @@ export function setConfig(dialect: LxdDialect, node: string, key: string, value:
 export const getTokenCaptureName = (node: string) => `token:${node}`;
 
 /**
- * Builds `cluster add` on the member `peer`, and captures the join token from the last line of its output. The token
- * replaces any older token for the same node.
+ * Builds `cluster add`, and captures the join token from the last line of its output. The token replaces any older
+ * token for the same node.
  */
-export const addMember = (dialect: LxdDialect, peer: string, node: string): NodeCommand => ({
-  ...lxdClientCommand(dialect, peer, 'cluster', 'add', '-q', node),
+export const addMember = (dialect: LxdDialect, executingNode: string, node: string): NodeCommand => ({
+  ...lxdClientCommand(dialect, executingNode, 'cluster', 'add', '-q', node),
   capture: { name: getTokenCaptureName(node), secret: true, lastLineOnly: true },
 });
 
-/**
- * Builds `cluster remove` on the member `peer`. With `force`, the node does not have to respond; `--yes` skips the
- * confirmation prompt.
- */
-export const removeMember = (dialect: LxdDialect, peer: string, node: string, force: boolean): NodeCommand =>
-  lxdClientCommand(dialect, peer, 'cluster', 'remove', node, ...(force ? ['--force', '--yes'] : []));
+/** Builds `cluster remove`. With `force`, the removed node does not have to respond. */
+export const removeMember = (dialect: LxdDialect, executingNode: string, node: string, force: boolean): NodeCommand =>
+  lxdClientCommand(dialect, executingNode, 'cluster', 'remove', node, ...(force ? ['--force', '--yes'] : []));
 
 /**
  * Whether a command's output says that another transaction held the database lock. The command then changed nothing and
@@ -101,27 +97,30 @@ export const removeMember = (dialect: LxdDialect, peer: string, node: string, fo
 export const isDatabaseLocked = (output: string): boolean => output.includes('database is locked');
 
 /**
- * Builds the command that deletes the row of a join that never finished (`nodes.state` 1, pending;
- * lxd/db/cluster/nodes.go). No member list shows such a row, and `cluster remove` reports `Cluster member not found`. A
- * new join with the same name replaces it.
+ * Builds the command that deletes the row of a join that never finished. Such a row has `state = 1`, which means
+ * pending (lxd/db/cluster/nodes.go). No member list shows it, and `cluster remove` reports `Cluster member not found`.
  */
-export const removePendingRow = (dialect: LxdDialect, peer: string, node: string): NodeCommand =>
-  lxdSqlCommand(dialect, peer, 'global', `DELETE FROM nodes WHERE name = '${node}' AND state = 1`);
+export const removePendingRow = (dialect: LxdDialect, executingNode: string, node: string): NodeCommand =>
+  lxdSqlCommand(dialect, executingNode, 'global', `DELETE FROM nodes WHERE name = '${node}' AND state = 1`);
 
 /**
  * Builds the commands that reset a node whose join has failed. The node may already be a voter, so its files are kept
  * until the other members have committed a write without it.
  */
-export const resetAfterFailedJoin = (dialect: LxdDialect, peer: string, addresses: LxdNode): readonly NodeCommand[] => [
-  ...resetNode(dialect, addresses.node, [waitForCommittedWrite(dialect, peer)]),
-  ...cleanUpJoin(dialect, peer, addresses),
+export const resetAfterFailedJoin = (
+  dialect: LxdDialect,
+  executingNode: string,
+  labNode: LxdNode,
+): readonly NodeCommand[] => [
+  ...resetNode(dialect, labNode.node, [buildQuorumWaitCommand(dialect, executingNode)]),
+  ...buildJoinCleanupCommands(dialect, executingNode, labNode),
 ];
 
 /**
  * Builds a command that retries a write until it commits, which proves that the cluster has quorum. A read would not
  * prove it: a leader still responds for a few seconds after it has lost its majority.
  */
-function waitForCommittedWrite({ admin: program }: LxdDialect, node: string): NodeCommand {
+function buildQuorumWaitCommand({ admin: program }: LxdDialect, node: string): NodeCommand {
   const key = "'user.quorate-quorum-check'";
   const statements = [
     `INSERT OR REPLACE INTO config (key, value) VALUES (${key}, random())`,
@@ -137,12 +136,16 @@ function waitForCommittedWrite({ admin: program }: LxdDialect, node: string): No
  * - a member, which exists if the join continued after Quorate was killed;
  * - a pending row in the table `nodes`, which can make the next join hang;
  * - a Raft server, because a join is refused if a Raft server has the same address.
- * @param peer the leader, if it is known. Other members refuse the last command, and that failure is ignored
+ * @param executingNode the leader, if it is known. Other members refuse the last command, and that failure is ignored
  */
-const cleanUpJoin = (dialect: LxdDialect, peer: string, addresses: LxdNode): readonly NodeCommand[] => [
-  on(peer, 'sh', '-c', `${dialect.client} cluster remove ${addresses.node} --force --yes || true`),
-  removePendingRow(dialect, peer, addresses.node),
-  removeRaftServer(dialect, peer, `${clusterAddress(addresses)}:${apiPort}`),
+const buildJoinCleanupCommands = (
+  dialect: LxdDialect,
+  executingNode: string,
+  labNode: LxdNode,
+): readonly NodeCommand[] => [
+  on(executingNode, 'sh', '-c', `${dialect.client} cluster remove ${labNode.node} --force --yes || true`),
+  removePendingRow(dialect, executingNode, labNode.node),
+  removeRaftServer(dialect, executingNode, `${clusterAddress(labNode)}:${apiPort}`),
 ];
 
 /**
@@ -150,13 +153,13 @@ const cleanUpJoin = (dialect: LxdDialect, peer: string, addresses: LxdNode): rea
  * is another member, its refusal is ignored.
  */
 export const removeRaftServer = (dialect: LxdDialect, node: string, address: string): NodeCommand =>
-  on(node, 'sh', '-c', `${removeServerCommand(dialect, address)} || true`);
+  on(node, 'sh', '-c', `${formatRemoveRaftNodeLine(dialect, address)} || true`);
 
 /**
  * Returns the shell command for `remove-raft-node`, without its confirmation prompt. In LXD, `-q` skips the prompt.
  * Incus prompts even with `-q`, so it gets `yes` on its standard input.
  */
-const removeServerCommand = ({ kind, admin: program }: LxdDialect, address: string): string =>
+const formatRemoveRaftNodeLine = ({ kind, admin: program }: LxdDialect, address: string): string =>
   kind === 'lxd'
     ? `${program.join(' ')} cluster remove-raft-node -q ${address}`
     : `echo yes | ${program.join(' ')} cluster remove-raft-node ${address}`;

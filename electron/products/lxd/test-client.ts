@@ -34,9 +34,9 @@ type SendRequest = (request: Omit<DaemonRequest, 'timeoutMs'>, timeoutMs: number
  * overlapping writes would overwrite each other.
  * @param socket the path of the daemon's unix socket
  */
-export function createLxdTestClient(from: ClientNode, socket: string): TestClient {
-  const { node, sockets, timeoutFactor = 1 } = from;
-  const sendRequest = oneAtATime((request) =>
+export function createLxdTestClient(clientNode: ClientNode, socket: string): TestClient {
+  const { node, sockets, timeoutFactor = 1 } = clientNode;
+  const sendRequest = serialiseRequests((request) =>
     requestDaemon(sockets, socket, { ...request, timeoutMs: daemonTimeoutMs * timeoutFactor }),
   );
   return {
@@ -57,7 +57,7 @@ export function createLxdTestClient(from: ClientNode, socket: string): TestClien
  * connection to its database, and continues a request even after its client has disconnected. A new request every 200
  * ms would pile up there during an election, and delay the recovery that is being measured.
  */
-function oneAtATime(send: (request: Parameters<SendRequest>[0]) => Promise<unknown>): SendRequest {
+function serialiseRequests(send: (request: Parameters<SendRequest>[0]) => Promise<unknown>): SendRequest {
   const enqueue = pLimit(1);
   return (request, timeoutMs) =>
     new Promise((resolve, reject) => {
@@ -77,18 +77,17 @@ function oneAtATime(send: (request: Parameters<SendRequest>[0]) => Promise<unkno
     });
 }
 
-/**
- * Creates the operations of the test client. `mark` creates a series, `write` and `read` handle one numbered record,
- * `list` returns the records of all series, and `cleanUp` deletes series. An error's `detail` is its HTTP status.
- */
+/** Creates the operations of the test client. An error from `sendRequest` has the HTTP status as its `detail`. */
 function createConnection(sendRequest: SendRequest): TestConnection {
+  const notFound = 404;
+  const alreadyExists = 409;
   const { request: requestTimeoutMs } = clientTimeoutsMs;
   const profilesPath = (series: string, name = '') =>
     `/1.0/profiles${name}?project=${encodeURIComponent(projectPrefix + series)}`;
   const projectPath = (series: string) => `/1.0/projects/${encodeURIComponent(projectPrefix + series)}`;
   /** Sends a request, and returns undefined instead of failing if the response has this HTTP status. */
   const sendIgnoringStatus = (
-    status: 404 | 409,
+    status: typeof notFound | typeof alreadyExists,
     request: Parameters<SendRequest>[0],
     timeoutMs = housekeepingTimeoutMs,
   ) =>
@@ -104,38 +103,41 @@ function createConnection(sendRequest: SendRequest): TestConnection {
    * profile.
    */
   const listWrites = async () =>
-    groupBySeries(parseRecords(await sendIgnoringStatus(404, { path: '/1.0/projects?recursion=1' })));
+    groupBySeries(parseRecords(await sendIgnoringStatus(notFound, { path: '/1.0/projects?recursion=1' })));
   return {
-    // Creates the project of the series. The status 409 means that it exists already.
+    // Registers the series by creating its project.
     mark: async (series) => {
       const body = {
         name: projectPrefix + series,
         description: 'Writes of a drill',
         config: { 'features.profiles': 'true' },
       };
-      await sendIgnoringStatus(409, { path: '/1.0/projects', body }).catch(async (error: unknown) => {
-        // Incus 6.0 responds with the status 500 if the project exists, so look whether it does.
-        // `sendIgnoringStatus` wraps a 5xx response, so the original error is then the `cause`.
-        const hasResponded = error instanceof LabError && error.cause instanceof LabError;
-        if (!hasResponded) throw error;
-        const existingProject = await sendIgnoringStatus(404, { path: projectPath(series) });
+      await sendIgnoringStatus(alreadyExists, { path: '/1.0/projects', body }).catch(async (error: unknown) => {
+        // Incus 6.0 responds with the status 500 if the project exists, so check whether it does. A 5xx response
+        // arrives here wrapped, as the `cause` of the error.
+        const isServerError = error instanceof LabError && error.cause instanceof LabError;
+        if (!isServerError) throw error;
+        const existingProject = await sendIgnoringStatus(notFound, { path: projectPath(series) });
         if (existingProject === undefined) throw error;
       });
     },
     // Returns false if the project of the series does not exist.
-    write: async (series, record) =>
-      (await sendIgnoringStatus(404, { path: profilesPath(series), body: { name: `${record}` } }, requestTimeoutMs)) !==
-      undefined,
-    read: async (series, record) =>
-      (await sendIgnoringStatus(404, { path: profilesPath(series, `/${record}`) }, requestTimeoutMs)) !== undefined,
+    write: async (series, writeNumber) => {
+      const request = { path: profilesPath(series), body: { name: `${writeNumber}` } };
+      return (await sendIgnoringStatus(notFound, request, requestTimeoutMs)) !== undefined;
+    },
+    read: async (series, writeNumber) => {
+      const request = { path: profilesPath(series, `/${writeNumber}`) };
+      return (await sendIgnoringStatus(notFound, request, requestTimeoutMs)) !== undefined;
+    },
     list: listWrites,
     cleanUp: async (seriesToDelete) => {
       for (const [series, numbers] of await listWrites()) {
         if (!seriesToDelete.includes(series)) continue;
         // Only an empty project can be deleted.
-        for (const record of numbers)
-          await sendIgnoringStatus(404, { method: 'DELETE', path: profilesPath(series, `/${record}`) });
-        await sendIgnoringStatus(404, { method: 'DELETE', path: projectPath(series) });
+        for (const writeNumber of numbers)
+          await sendIgnoringStatus(notFound, { method: 'DELETE', path: profilesPath(series, `/${writeNumber}`) });
+        await sendIgnoringStatus(notFound, { method: 'DELETE', path: projectPath(series) });
       }
     },
     // There is nothing to close, because each request opens its own socket.
@@ -146,13 +148,14 @@ function createConnection(sendRequest: SendRequest): TestConnection {
 const projectsSchema = v.array(v.object({ name: v.string(), used_by: v.nullable(v.array(v.string())) }));
 
 /**
- * Extracts pairs of series and record from a list of projects. The record `mark` says that the series exists, and each
- * other record is the number of a write. `used_by` has URLs such as `/1.0/profiles/7?project=NAME`.
+ * Extracts pairs of series and record from a list of projects. Each series has one record `mark`, which says that it
+ * exists, and one record for each write, which is its number. `used_by` has URLs such as
+ * `/1.0/profiles/7?project=NAME`.
  */
-function parseRecords(metadata: unknown): readonly (readonly [string, string])[] {
-  if (!v.is(projectsSchema, metadata))
+function parseRecords(projects: unknown): readonly (readonly [string, string])[] {
+  if (!v.is(projectsSchema, projects))
     throw new LabError('source/unreadable', 'The response of the daemon has an unknown format.');
-  return metadata.flatMap(({ name, used_by: urls }) => {
+  return projects.flatMap(({ name, used_by: urls }) => {
     const numbers = (urls ?? []).flatMap((url) => /^\/1\.0\/profiles\/(\d+)\?/.exec(url)?.[1] ?? []);
     return name.startsWith(projectPrefix)
       ? ['mark', ...numbers].map((record) => [name.slice(projectPrefix.length), record] as const)

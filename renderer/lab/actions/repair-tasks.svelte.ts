@@ -20,9 +20,9 @@ interface RepairDependencies {
 }
 
 /**
- * Turns the open lab's remedies into repairs. A remedy is the data that a warning advises, and a repair adds the title,
- * the risk (`cost`) and the function that a button needs. The class also opens the confirmations and dialogs of
- * remedies.
+ * Turns the open lab's remedies into repairs. A remedy is the data that a warning advises. A repair adds what a button
+ * needs: a title, a warning about the risk, and the function to run. The class also opens the confirmations and dialogs
+ * of remedies.
  */
 export class RepairTasks {
   constructor(
@@ -43,9 +43,9 @@ export class RepairTasks {
   }
 
   /**
-   * Returns the repairs that the incident card offers. Reactive.
-   * First come the repairs for the headline, which include adding a node to a lab that is too small. Then come the
-   * risky promotions of nodes on the far side of a network cut.
+   * Returns the repairs that the incident panel offers. Reactive. First come the repairs for the headline, which
+   * include adding a node to a lab that is too small. Then come the risky promotions of nodes on the far side of a
+   * network cut.
    */
   listIncidentRepairs(verdict: Verdict): readonly RepairOption[] {
     const { liveView, recipe, name } = this.lab;
@@ -62,14 +62,17 @@ export class RepairTasks {
   }
 
   /**
-   * Returns the repair that brings back a former primary that is down. Only such a remedy has `backAs`, the role in
-   * which the node returns. Null for any other node, and while the lab is being changed. Reactive.
+   * Returns the repair that brings back a former primary that is down. Null for any other node, and while the lab is
+   * being changed. Reactive.
    */
   findRejoinRepair(node: string): RepairOption | null {
-    return this.all.find(({ remedy }) => remedy.do === 'action' && remedy.node === node && 'backAs' in remedy) ?? null;
+    // Only a remedy for a former primary has `backAs`, which is the role in which the node returns.
+    const rejoinsNode = ({ remedy }: RepairOption) =>
+      remedy.do === 'action' && remedy.node === node && 'backAs' in remedy;
+    return this.all.find(rejoinsNode) ?? null;
   }
 
-  /** Wraps a remedy with its title, its cost and the function that applies it. */
+  /** Wraps a remedy with its title, its risk and the function that applies it. */
   createRepair(remedy: Remedy): RepairOption {
     const { name, recipe, liveView } = this.lab;
     return {
@@ -85,13 +88,13 @@ export class RepairTasks {
   }
 
   /**
-   * Takes over the remedy that the user chose for this lab on any screen, and starts it or opens its dialog. Call it in
-   * an `$effect`.
+   * Starts the remedy that the user has chosen for this lab on any screen, or opens its dialog. Call it in an
+   * `$effect`.
    */
   readonly watch = (): void => {
     if (this.lab.liveView === null || this.lab.recipe === undefined) return;
-    const requested = this.shell.remedyHandover.take(this.lab.name);
-    if (requested !== null) untrack(() => void this.#startRemedy(requested));
+    const pendingRemedy = this.shell.remedyHandover.take(this.lab.name);
+    if (pendingRemedy !== null) untrack(() => void this.#startRemedy(pendingRemedy));
   };
 
   /**

@@ -19,39 +19,39 @@
 
   const words = dockWords.find;
   const shell = getShell();
-  let text = $state('');
+  let searchText = $state('');
   let field = $state<HTMLInputElement | null>(null);
   /**
    * The selected match and the number of matches. `index` is -1 if the selected match is not among the first
    * {@link highlightLimit}.
    */
   let matches = $state.raw<{ readonly index: number; readonly count: number } | null>(null);
-  const result = $derived.by(() => {
-    if (matches === null || text === '') return '';
+  const statusText = $derived.by(() => {
+    if (matches === null || searchText === '') return '';
     if (matches.count === 0) return words.none;
     return matches.count >= highlightLimit ? words.many(highlightLimit) : words.count(matches.index + 1, matches.count);
   });
 
   onMount(() => {
     field?.focus();
-    const results = session.search.onDidChangeResults(({ resultIndex: index, resultCount: count }) => {
+    const resultsSubscription = session.search.onDidChangeResults(({ resultIndex: index, resultCount: count }) => {
       matches = { index, count };
     });
     return () => {
-      results.dispose();
+      resultsSubscription.dispose();
       session.search.clearDecorations();
     };
   });
-  function find(direction: 'next' | 'previous', incremental = false): void {
-    if (text === '') return session.search.clearDecorations();
+  function find(direction: 'next' | 'previous', { incremental = false } = {}): void {
+    if (searchText === '') return session.search.clearDecorations();
     const options = { decorations: matchColours[shell.theme.shown], incremental };
-    if (direction === 'next') session.search.findNext(text, options);
-    else session.search.findPrevious(text, options);
+    if (direction === 'next') session.search.findNext(searchText, options);
+    else session.search.findPrevious(searchText, options);
   }
   function onkeydown(event: KeyboardEvent): void {
-    const key = findShortcut('search', event);
-    if (key === 'close') onClose();
-    else if (key === 'match') find(event.shiftKey ? 'previous' : 'next');
+    const shortcut = findShortcut('search', event);
+    if (shortcut === 'close') onClose();
+    else if (shortcut === 'match') find(event.shiftKey ? 'previous' : 'next');
     else return;
     event.preventDefault();
     event.stopPropagation();
@@ -61,14 +61,14 @@
 <div class="find" role="search" aria-label={words.in(session.node)}>
   <input
     bind:this={field}
-    bind:value={text}
+    bind:value={searchText}
     type="search"
     aria-label={words.in(session.node)}
     placeholder={words.placeholder}
-    oninput={() => find('next', true)}
+    oninput={() => find('next', { incremental: true })}
     {onkeydown}
   />
-  <span class="dim t12" role="status">{result}</span>
+  <span class="dim t12" role="status">{statusText}</span>
   <Button kind="quiet" small icon={ChevronUp} name={words.previous} onclick={() => find('previous')} />
   <Button kind="quiet" small icon={ChevronDown} name={words.next} onclick={() => find('next')} />
   <Button kind="quiet" small icon={X} name={words.close} onclick={onClose} />

@@ -41,7 +41,7 @@
       <Mark kind={marks[row.state]} size={14} name={words.state[row.state]} />
       <span class="on cut" title={row.on}>{row.on}</span>
       <span class="lines">
-        {#each row.lines as line, at (at)}<code class="cut" title={line}>{line}</code>{/each}
+        {#each row.lines as line, lineIndex (lineIndex)}<code class="cut" title={line}>{line}</code>{/each}
       </span>
       <span class="took">
         {formatElapsed(row)}

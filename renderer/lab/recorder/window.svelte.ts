@@ -6,7 +6,10 @@ const minuteMs = 60_000;
 export interface RecorderWindowInput {
   readonly present: number;
   readonly cursor: number | null;
-  /** The start of the period that should be fully visible: the drill or the first event. Null if there is neither. */
+  /**
+   * The time from which the window should show everything: the start of the drill, or the first event. Null if there is
+   * neither.
+   */
   readonly since: number | null;
   /** The shortest span to show, in milliseconds. */
   readonly minSpanMs: number;
@@ -15,7 +18,7 @@ export interface RecorderWindowInput {
 
 /**
  * The time window of the flight recorder: which part of the recording is visible, where a time lies in it, and which
- * labels fit on the axis.
+ * marks fit on the axis. A mark is the label of an event.
  */
 export class RecorderWindow {
   /** The width of the tracks in CSS pixels. */
@@ -26,12 +29,14 @@ export class RecorderWindow {
   constructor(private readonly getInput: () => RecorderWindowInput) {}
 
   /**
-   * The visible span, in milliseconds. Unless the user has zoomed, it covers the whole recording, up to five minutes.
-   * It grows beyond that only to keep the last event in view. The factors just above 1 leave a margin at the left edge.
+   * The visible span, in milliseconds. Unless the user has zoomed, it covers everything since `fitFrom`, up to five
+   * minutes. It grows beyond that only to keep the last mark in view. The factors 1.1 and 1.04 leave a margin at the
+   * left edge.
    */
   get spanMs(): number {
     const { since, minSpanMs, present, marks } = this.getInput();
-    const maxSpanMs = Math.max(5 * minuteMs, (present - (marks.at(-1)?.at ?? present)) * 1.1);
+    const lastMarkAgeMs = present - (marks.at(-1)?.at ?? present);
+    const maxSpanMs = Math.max(5 * minuteMs, lastMarkAgeMs * 1.1);
     const recordedSpanMs = since === null ? minSpanMs : (present - since) * 1.04;
     return this.#chosenSpanMs ?? Math.min(maxSpanMs, Math.max(minSpanMs, recordedSpanMs));
   }
@@ -70,28 +75,28 @@ export class RecorderWindow {
     this.#chosenSpanMs = Math.min(24 * 60 * minuteMs, Math.max(5000, this.spanMs * factor));
   }
 
-  /** The labels that fit without overlapping. */
+  /** The marks that fit without overlapping. */
   get visibleMarks(): readonly RecorderMark[] {
     const { from, to } = this;
     const marks = this.getInput().marks.filter((mark) => mark.at >= from && mark.at <= to);
     return selectFittingMarks(marks, this.toFraction, this.width);
   }
 
-  /** Returns the centre of a label, in CSS pixels. */
+  /** Returns the centre of a mark, in CSS pixels. */
   getLabelCentre(mark: RecorderMark): number {
     return getMarkCentre(mark, this.toFraction, this.width);
   }
 
-  /** The round times to print on the axis, where they do not collide with labels. */
+  /** The round times to print on the axis, where they do not collide with marks. */
   get axisTimes(): readonly number[] {
     const { visibleMarks, width } = this;
     const timeSpacingPx = 110;
-    const labelClearancePx = 34;
+    const markClearancePx = 34;
     const edgeClearancePx = 30;
     return listAxisTimes(this.from, this.to, Math.max(2, Math.floor(width / timeSpacingPx))).filter((at) => {
       const offsetPx = this.toFraction(at) * width;
       const isClear = visibleMarks.every(
-        (mark) => Math.abs(this.getLabelCentre(mark) - offsetPx) > getMarkHalfWidth(mark) + labelClearancePx,
+        (mark) => Math.abs(this.getLabelCentre(mark) - offsetPx) > getMarkHalfWidth(mark) + markClearancePx,
       );
       return offsetPx > edgeClearancePx && offsetPx < width - edgeClearancePx && isClear;
     });

@@ -46,7 +46,10 @@
       ...(database.electionTimer === null ? [] : [proseFact(words.electionTimer, words.ms(database.electionTimer))]),
     ];
   });
-  /** Only labs from a recipe folder have a recipe version. Their client check is the recipe's probe, not a write. */
+  /**
+   * Only labs from a recipe folder have a recipe version. Their client check runs the recipe's probe script, whereas a
+   * built-in recipe tries a write.
+   */
   const isBuiltInRecipe = $derived(view.request.recipeVersion === undefined);
   const syncWords = labWords.sync;
   /** For a database without votes: the primary, the standbys that could take over, and who promotes one of them. */
@@ -60,11 +63,13 @@
     database.replicas.flatMap((replica) => {
       const status = getReplicationStatus(replica, database);
       if (status === null || replica.sync === undefined) return [];
-      const { from, node: sourceNode, exclude: excludedTables } = replica.sync;
+      const { from: sourceAddress, node: sourceNode, exclude: excludedTables } = replica.sync;
       const lag = formatReplicationLag(replica.sync);
       const lagText = lag === null ? syncWords.lagNotMeasured : syncWords.behindWords(lag);
       const syncText =
-        status.state === 'outOfSync' ? syncWords.outOfSync(status.why) : syncWords.follows(sourceNode ?? from, lagText);
+        status.state === 'outOfSync'
+          ? syncWords.outOfSync(status.why)
+          : syncWords.follows(sourceNode ?? sourceAddress, lagText);
       const exclusions = excludedTables.length === 0 ? '' : `; ${syncWords.without(excludedTables.join(', '))}`;
       return [proseFact(replica.node, `${syncText}${exclusions}`)];
     }),

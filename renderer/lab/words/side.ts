@@ -9,11 +9,11 @@ export const sideWords = {
     lab: 'Lab',
     clear: 'Clear the selection',
     waiting: 'Waiting for the container engine…',
-    selected: (number: number) => `${formatCountWithNoun(number, 'node')} selected`,
+    selected: (count: number) => `${formatCountWithNoun(count, 'node')} selected`,
     nodes: 'Nodes',
     ifAllLost: 'If all of them fail',
     arithmetic: 'calculated from what is observed',
-    sentence: (words: string) => `${words}.`,
+    sentence: (text: string) => `${text}.`,
     noVote: 'No database loses a vote.',
     leaderByNode: 'Leader according to each node',
     groupByNode: 'What each node reports',
@@ -69,8 +69,9 @@ export const sideWords = {
 
   node: {
     since: (ms: number) => formatRoughDuration(ms),
-    running: (cut: boolean, since: string) => `${cut ? 'disconnected, ' : ''}running${since === '' ? '' : ` ${since}`}`,
-    incident: (what: string, since: string) => `${what} ${since} ago`,
+    running: (isCut: boolean, duration: string) =>
+      `${isCut ? 'disconnected, ' : ''}running${duration === '' ? '' : ` ${duration}`}`,
+    incident: (state: string, duration: string) => `${state} ${duration} ago`,
     answers: 'responds',
     called: (node: string, status: string, message: string) =>
       `Status of ${node} in the cluster: ${status}${message === '' ? '' : `, ${message}`}`,
@@ -150,7 +151,7 @@ export const sideWords = {
     chassis: 'Chassis',
     settings: 'Settings',
     recipe: 'Recipe',
-    asked: (number: number, asked: number) => `${String(number)} of ${String(asked)}`,
+    asked: (number: number, requested: number) => `${String(number)} of ${String(requested)}`,
     memory: 'Memory',
     memoryEach: (mib: number) => `${String(mib)} MiB per node`,
     made: 'Created',
@@ -200,7 +201,7 @@ export const sideWords = {
   sync: {
     notInSync: 'not in sync',
     replayPaused: 'replay paused',
-    behindBy: (word: string, rows: number) => `${word}, ${String(rows)} behind`,
+    behindBy: (role: string, rows: number) => `${role}, ${String(rows)} behind`,
     backups: 'Can take over',
     promotion: 'Promotion',
     title: 'Replication',
@@ -215,7 +216,7 @@ export const sideWords = {
     without: (tables: string) => `without ${tables}`,
     /** Describes one standby, e.g. `from node-1, 0 rows behind`. */
     follows: (from: string, behind: string) => `from ${from}, ${behind}`,
-    behindWords: (how: string) => `${how} behind`,
+    behindWords: (lag: string) => `${lag} behind`,
     outOfSync: (why: string) => `not in sync: ${why}`,
     nodeAstray: (node: string, why: string) => `${node} is not in sync: ${why}.`,
     split: (nodes: readonly string[]) =>
@@ -229,22 +230,23 @@ export const sideWords = {
     nobody: 'nobody',
     inside: 'in the group',
     outside: 'outside the group',
-    areOutside: (who: readonly string[]) => `${formatList(who)} ${who.length > 1 ? 'are' : 'is'} outside the group.`,
+    areOutside: (nodes: readonly string[]) =>
+      `${formatList(nodes)} ${nodes.length > 1 ? 'are' : 'is'} outside the group.`,
     group: (database: string, votes: number, needed: number) =>
       `${database} works without a leader. It has ${formatCountWithNoun(votes, 'vote')}, and needs ${String(needed)}.`,
     nobodyAnswers: (database: string) => `No copy of ${database} responds.`,
-    stillNames: (who: readonly string[], whom: string, silent: boolean) =>
-      `${formatList(who)} still ${who.length > 1 ? 'name' : 'names'} ${whom}${silent ? ', which does not respond' : ''}.`,
-    ask: (who: readonly string[], term: number) =>
-      `${formatList(who)} ${who.length > 1 ? 'ask' : 'asks'} for votes${term > 0 ? ` in term ${String(term)}` : ''}.`,
-    tooFew: (heard: number, needed: number) =>
-      `${formatCountWithNoun(heard, 'copy responds', 'copies respond')}, ${String(needed)} are needed to elect a leader.`,
+    stillNames: (nodes: readonly string[], namedLeader: string, isUnresponsive: boolean) =>
+      `${formatList(nodes)} still ${nodes.length > 1 ? 'name' : 'names'} ${namedLeader}${isUnresponsive ? ', which does not respond' : ''}.`,
+    ask: (nodes: readonly string[], term: number) =>
+      `${formatList(nodes)} ${nodes.length > 1 ? 'ask' : 'asks'} for votes${term > 0 ? ` in term ${String(term)}` : ''}.`,
+    tooFew: (respondingCount: number, needed: number) =>
+      `${formatCountWithNoun(respondingCount, 'copy responds', 'copies respond')}, ${String(needed)} are needed to elect a leader.`,
     higherWins: 'The higher term wins.',
-    claims: (who: readonly string[], winner: string) =>
-      `${formatList(who)} each claim to lead. The higher term wins: ${winner}.`,
-    behind: (who: readonly string[], whom: string | null, winner: string) => {
-      const verb = who.length > 1 ? 'name' : 'names';
-      return `${formatList(who)} ${whom === null ? `${verb} nobody yet` : `still ${verb} ${whom}`}. ${winner}.`;
+    claims: (nodes: readonly string[], winnerText: string) =>
+      `${formatList(nodes)} each claim to lead. The higher term wins: ${winnerText}.`,
+    behind: (nodes: readonly string[], namedLeader: string | null, winnerText: string) => {
+      const verb = nodes.length > 1 ? 'name' : 'names';
+      return `${formatList(nodes)} ${namedLeader === null ? `${verb} nobody yet` : `still ${verb} ${namedLeader}`}. ${winnerText}.`;
     },
     leads: (node: string, term: string) => `${node} leads${term}`,
     inTerm: (term: number) => ` in term ${String(term)}`,

@@ -9,10 +9,9 @@ export const formatDrillTime = (ms: number | null | undefined): string =>
   ms == null ? resultWords.noValue : formatPreciseDuration(ms);
 
 /** Formats how long writes stopped, which is the number on the drill's stopwatch. */
-export function formatWriteGap({ outcome, gap, write }: StoredDrill): string {
+export function formatWriteGap({ outcome, gap: gapMs, write: firstWriteAfterFaultMs }: StoredDrill): string {
   if (outcome === 'uninterrupted') return words.noneFailed;
-  // `write` is the time of the first successful write after the fault, or null if there was none.
-  return write === null ? words.never : formatDrillTime(gap);
+  return firstWriteAfterFaultMs === null ? words.never : formatDrillTime(gapMs);
 }
 
 /** The columns of the CSV file: each column's heading, and the function that reads its value from a drill. */

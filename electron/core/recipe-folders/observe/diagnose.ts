@@ -15,8 +15,8 @@ const maxLogAgeMs = 120_000;
 /** How long before its last log line a service that has exited may have logged the reason. */
 const exitReasonWindowMs = 3000;
 
-/** Log lines this close together count as one report, e.g. an error and the panic that repeats only a part of it. */
-const sameReportWindowMs = 200;
+/** Log lines this close together count as one message, e.g. an error and the panic that repeats only a part of it. */
+const sameMessageWindowMs = 200;
 
 /** A problem of one node, with the evidence that may explain it. */
 export interface NodeSymptom {
@@ -44,7 +44,7 @@ export class CauseMatcher {
   ) {}
 
   /**
-   * Returns the advice of the known cause that matches the symptom's error, or else the newest matching report in the
+   * Returns the advice of the known cause that matches the symptom's error, or else the newest matching message in the
    * node's logs. Returns null if nothing matches.
    */
   findKnownAdvice(symptom: NodeSymptom): Advice | null {
@@ -52,10 +52,12 @@ export class CauseMatcher {
     const adviceForError = error === null ? null : this.#adviseOnFirstMatch([error], node);
     if (adviceForError !== null) return adviceForError;
     const lines = listRecentLines(symptom).toReversed();
-    const newest = lines.find((line) => this.findCause(quoteLogLine(line).text) !== undefined);
-    if (newest === undefined) return null;
-    const linesOfReport = lines.filter(({ file, at }) => file === newest.file && newest.at - at <= sameReportWindowMs);
-    return this.#adviseOnFirstMatch(linesOfReport.map(quoteLogLine), node);
+    const newestMatch = lines.find((line) => this.findCause(quoteLogLine(line).text) !== undefined);
+    if (newestMatch === undefined) return null;
+    const linesOfMessage = lines.filter(
+      ({ file, at }) => file === newestMatch.file && newestMatch.at - at <= sameMessageWindowMs,
+    );
+    return this.#adviseOnFirstMatch(linesOfMessage.map(quoteLogLine), node);
   }
 
   /**
@@ -84,7 +86,8 @@ export class CauseMatcher {
    */
   findRepairAdvice(id: string | null | undefined, node: string): Advice | null {
     const { lab, file } = this;
-    if (id === memberActions.remove.id && file.join.length > 0)
+    const canJoinNodes = file.join.length > 0;
+    if (id === memberActions.remove.id && canJoinNodes)
       return advise(lab, `Replace ${node}`, { do: 'replace-member', node });
     if (id === startServicesId) return advise(lab, 'Start the services', actionRemedy(id, node));
     const action = file.actions.find((one) => one.id === id);
@@ -116,7 +119,8 @@ export class CauseMatcher {
   }
 }
 
-const matchesCause = ({ pattern }: FileCause, text: string) => pattern.some((one) => containsPattern(text, one));
+const matchesCause = ({ pattern: patterns }: FileCause, text: string) =>
+  patterns.some((pattern) => containsPattern(text, pattern));
 
 /**
  * Lists the log lines that may explain a symptom: those that are recent, from the service's current start, and from the
@@ -125,11 +129,11 @@ const matchesCause = ({ pattern }: FileCause, text: string) => pattern.some((one
 function listRecentLines({ serviceReport: latestPoll, service, lastHealthyAt }: NodeSymptom): readonly LogLine[] {
   if (latestPoll === null) return [];
   const serviceState = latestPoll.services.get(service ?? '');
-  const isStable = serviceState !== undefined && serviceState.pid !== null && !serviceState.isCrashing;
-  // `seconds` is the uptime of the service, rounded down.
-  const startedAt = isStable ? latestPoll.at - (serviceState.seconds + 1) * 1000 : 0;
+  const runsWithoutCrashing = serviceState !== undefined && serviceState.pid !== null && !serviceState.isCrashing;
+  // The uptime is rounded down, so add a second.
+  const currentStartAt = runsWithoutCrashing ? latestPoll.at - (serviceState.seconds + 1) * 1000 : 0;
   // Include the 5 s before the node was last healthy, since a problem is logged a moment before a status shows it.
-  const since = Math.max(latestPoll.at - maxLogAgeMs, startedAt, (lastHealthyAt ?? 0) - 5000);
+  const since = Math.max(latestPoll.at - maxLogAgeMs, currentStartAt, (lastHealthyAt ?? 0) - 5000);
   return latestPoll.lines.filter(({ at }) => at >= since);
 }
 
@@ -156,6 +160,8 @@ export function findRelevantLogLine(symptom: NodeSymptom): Quote | null {
 /** Reduces a JSON log line to its message and error, since the rest can be a whole stack trace. */
 function simplifyJsonQuote(quote: Quote): Quote {
   // Captures the string values of the keys `msg`, `message` and `error`.
-  const parts = [...quote.text.matchAll(/"(?:msg|message|error)": ?"((?:[^"\\]|\\.)*)"/g)].map(([, text]) => text);
-  return quote.text.startsWith('{') && parts.length > 0 ? { ...quote, text: parts.join(': ') } : quote;
+  const messageTexts = [...quote.text.matchAll(/"(?:msg|message|error)": ?"((?:[^"\\]|\\.)*)"/g)].map(
+    ([, text]) => text,
+  );
+  return quote.text.startsWith('{') && messageTexts.length > 0 ? { ...quote, text: messageTexts.join(': ') } : quote;
 }

@@ -17,42 +17,42 @@ import { dataTimeoutMs, withLoadLock } from '../../recipes/data/data.ts';
  */
 const idleTimeoutMs = 1500;
 
-/** The timeout of the waiting step. Its command has its own, shorter timeout. */
+/** The timeout of the step that waits for busy nodes. The command in that step has its own, shorter timeout. */
 const stepTimeoutMs = 190_000;
 
 /**
- * Calls `plan` once the lab's nodes are idle. Commands keep running in the nodes after the backend that started them
- * was killed. A plan made in the meantime could repeat those commands, or be refused because of them.
+ * Calls `makePlan` once the lab's nodes are idle. Commands keep running in the nodes after the backend that started
+ * them was killed. A plan made in the meantime could repeat those commands, or be refused because of them.
  *
  * If such commands are running, this returns a preliminary plan that only waits for them. The run then continues with
- * the actual plan (`planNext`).
- * @param run the kind, lab and title of the preliminary plan
+ * the actual plan.
  */
 export async function planWhenIdle(
   { engine, labs, recipes, openChanges }: Pick<RunsDeps, 'engine' | 'labs' | 'recipes' | 'openChanges'>,
-  run: Pick<RunPlan, 'kind' | 'lab' | 'title' | 'snapshot'>,
-  plan: () => Promise<RunPlan>,
+  runIdentity: Pick<RunPlan, 'kind' | 'lab' | 'title' | 'snapshot'>,
+  makePlan: () => Promise<RunPlan>,
 ): Promise<RunPlan> {
-  const found = await labs.find(run.lab);
+  const found = await labs.find(runIdentity.lab);
   const waitStep = await planWaitForCommands(
     engine,
-    findLabRecipe(recipes, readRequestOrGuess(run.lab, found), found),
+    findLabRecipe(recipes, readRequestOrGuess(runIdentity.lab, found), found),
     found,
   );
-  const openChange = await openChanges?.findApplicable(run.lab, () => Promise.resolve(found));
+  const openChange = await openChanges?.findApplicable(runIdentity.lab, () => Promise.resolve(found));
+  const wasLoadInterrupted = openChange?.rest.do === 'load-data';
   const steps = [
-    ...(openChange?.rest.do === 'load-data' ? [waitForLoadStep(found)] : []),
+    ...(wasLoadInterrupted ? [buildWaitForLoadStep(found)] : []),
     ...(waitStep === null ? [] : [waitStep]),
   ];
-  if (steps.length === 0) return plan();
-  return { ...run, steps, replan: () => Promise.resolve(steps), planNext: plan, closeTerminals: () => 0 };
+  if (steps.length === 0) return makePlan();
+  return { ...runIdentity, steps, replan: () => Promise.resolve(steps), planNext: makePlan, closeTerminals: () => 0 };
 }
 
 /**
- * The step that waits for an interrupted load. A load holds a lock in its node, so the step runs `true` under that
- * lock.
+ * Builds the step that waits for an interrupted `quorate data load`. A load holds a lock in its node, so running `true`
+ * under that lock waits for its end.
  */
-function waitForLoadStep({ nodes }: Pick<FoundResources, 'nodes'>): StepOf<'commands'> {
+function buildWaitForLoadStep({ nodes }: Pick<FoundResources, 'nodes'>): StepOf<'commands'> {
   const chains = nodes.filter(({ state }) => state === 'running').map(({ node }) => [withLoadLock(on(node, 'true'))]);
   return commandsStep('rest-of-load', 'Wait for the end of the interrupted load', chains, {
     timeout: dataTimeoutMs,
@@ -82,15 +82,15 @@ async function planWaitForCommands(
       return [];
     }
   });
-  const busy = (await Promise.all(busyNodeChecks)).flat().toSorted();
-  if (busy.length === 0) return null;
+  const busyNodes = (await Promise.all(busyNodeChecks)).flat().toSorted();
+  if (busyNodes.length === 0) return null;
   return {
     kind: 'commands',
     id: 'rest',
     title: 'Wait for running commands',
     note: 'They were started before this run. Its steps are planned when they have ended.',
     timeout: stepTimeoutMs,
-    chains: busy.map((node) => [waitUntilIdle(node)]),
+    chains: busyNodes.map((node) => [waitUntilIdle(node)]),
     explainFailure: (output, { node }) => {
       const lastLine = output.trim().split('\n').at(-1) ?? '';
       return {

@@ -14,7 +14,7 @@ interface SavedDisk {
   /** The name by which QEMU knows the disk. */
   readonly name: string;
   readonly folder: string;
-  /** The folder that receives the disk's layers. */
+  /** The folder in the snapshot that receives the disk's layers. */
   readonly to: string;
 }
 
@@ -23,17 +23,21 @@ interface SavedDisk {
  * copy-on-write layers. Only the memory is copied: the existing layers are hard-linked, and the node continues on new
  * layers.
  */
-export function saveNode(node: MachineNode, to: string): Promise<void> {
+export function saveNode(node: MachineNode, snapshotFolder: string): Promise<void> {
   return node.runExclusively(async () => {
-    await linkFolderFiles(`${node.folder}/kit`, `${to}/${savedFiles.kit}`);
+    // The boot kit has the kernel, modules and agent with which the machine boots.
+    await linkFolderFiles(`${node.folder}/kit`, `${snapshotFolder}/${savedFiles.kit}`);
     const volumes = node.stored.volumes.map(({ name }, index) => ({
       name: getVolumeSerial(index),
       folder: volumeDisk(name),
-      to: `${to}/${savedFiles.volume(index)}`,
+      to: `${snapshotFolder}/${savedFiles.volume(index)}`,
     }));
-    const disks = [{ name: 'root', folder: `${node.folder}/root`, to: `${to}/${savedFiles.root}` }, ...volumes];
-    const memoryFile = `${to}/${savedFiles.memory}`;
-    if (node.machine !== null) return saveRunning(node.machine, node.folder, disks, memoryFile);
+    const disks = [
+      { name: 'root', folder: `${node.folder}/root`, to: `${snapshotFolder}/${savedFiles.root}` },
+      ...volumes,
+    ];
+    const memoryFile = `${snapshotFolder}/${savedFiles.memory}`;
+    if (node.machine !== null) return saveRunningMachine(node.machine, node.folder, disks, memoryFile);
     for (const disk of disks) {
       await linkFolderFiles(disk.folder, disk.to);
       await addLayer(disk.folder);
@@ -47,32 +51,34 @@ export function saveNode(node: MachineNode, to: string): Promise<void> {
 /**
  * Pauses a machine through QMP (QEMU's control protocol), saves its disks and memory, and resumes it if it was running.
  */
-async function saveRunning(
+async function saveRunningMachine(
   { qmp, agent }: QemuMachine,
-  folder: string,
+  nodeFolder: string,
   disks: readonly SavedDisk[],
   memoryFile: string,
 ): Promise<void> {
-  const { running, status } = await qmp.run<{ readonly running: boolean; readonly status: string }>('query-status');
-  // The status `postmigrate` means that the memory was already saved during this pause. QEMU saves it only once per
-  // pause, so such a machine has to run briefly first.
-  if (status === 'postmigrate') await qmp.run('cont');
-  if (running || status === 'postmigrate') await qmp.run('stop');
+  const { running: wasRunning, status } = await qmp.run<{ readonly running: boolean; readonly status: string }>(
+    'query-status',
+  );
+  // QEMU saves the memory only once per pause. If it has already done so, the machine has to run briefly first.
+  const wasSavedInThisPause = status === 'postmigrate';
+  if (wasSavedInThisPause) await qmp.run('cont');
+  if (wasRunning || wasSavedInThisPause) await qmp.run('stop');
   try {
-    await saveDisks(qmp, folder, disks);
-    await saveMemory(qmp, folder, memoryFile);
+    await saveDisks(qmp, nodeFolder, disks);
+    await saveMemory(qmp, nodeFolder, memoryFile);
   } finally {
-    if (running) await qmp.run('cont');
+    if (wasRunning) await qmp.run('cont');
   }
-  // Correct the guest's clock, which did not advance during the pause.
-  if (running) await agent.wake();
+  // The guest's clock did not advance during the pause.
+  if (wasRunning) await agent.wake();
 }
 
 /**
  * Links each disk's layers into the snapshot, adds a new layer to each disk, and switches the machine to the new layers
  * in one atomic transaction.
  */
-async function saveDisks(qmp: QmpClient, folder: string, disks: readonly SavedDisk[]): Promise<void> {
+async function saveDisks(qmp: QmpClient, nodeFolder: string, disks: readonly SavedDisk[]): Promise<void> {
   const blockDevices =
     await qmp.run<readonly { readonly qdev?: string; readonly inserted?: { readonly 'node-name': string } }[]>(
       'query-block',
@@ -82,11 +88,11 @@ async function saveDisks(qmp: QmpClient, folder: string, disks: readonly SavedDi
     const layer = await addLayer(disk.folder);
     // In QMP, a "node" is a layer of a block device, and `inserted` is the device's current top layer.
     const device = blockDevices.find(({ qdev }) => qdev?.includes(`/disk-${disk.name}/`) === true);
-    const currentNodeName = device?.inserted?.['node-name'];
+    const topLayerName = device?.inserted?.['node-name'];
     const data = {
-      'node-name': currentNodeName,
+      'node-name': topLayerName,
       'snapshot-node-name': `${disk.name}-${basename(layer, '.qcow2')}`,
-      'snapshot-file': relative(folder, layer),
+      'snapshot-file': relative(nodeFolder, layer),
       format: 'qcow2',
       mode: 'existing',
     };

@@ -7,14 +7,14 @@ import type { DrillWorkloads } from '../../../core/recipes/workloads.ts';
 
 /**
  * Resolves the target of a drill, given as a node name or a role, to the node to break.
- * @param checks the recipe's preconditions for breaking a node with a given role
+ * @param validatorsByRole the recipe's preconditions for breaking a node with a given role
  * @throws LabError 'input/unknown' | 'input/invalid'
  */
 export function chooseDrillTarget(
   options: DrillParameters,
   view: LabView,
   database: DatabaseView,
-  checks: DrillWorkloads['targetValidators'] = {},
+  validatorsByRole: DrillWorkloads['targetValidators'] = {},
 ): string {
   const { target: selector, fault } = options;
   const isUsable = (name: string) =>
@@ -24,7 +24,7 @@ export function chooseDrillTarget(
     field: 'target',
   });
   const isSelectedByRole = roleDescription !== null;
-  if (isSelectedByRole && Object.hasOwn(checks, selector)) checks[selector]?.(view, fault);
+  if (isSelectedByRole && Object.hasOwn(validatorsByRole, selector)) validatorsByRole[selector]?.(view, fault);
   if (!isUsable(target))
     throw new LabError('input/invalid', `${target} is already broken: it is not running, or is disconnected.`, {
       field: 'target',
@@ -46,11 +46,14 @@ export function chooseWriterNode(
   database: DatabaseView,
   target: string,
 ): string {
+  const compareFollowersFirst = (a: DatabaseView['replicas'][number], b: DatabaseView['replicas'][number]) =>
+    Number(a.leads === true) - Number(b.leads === true);
   const usableReplicas = database.replicas
     .filter(({ kind }) => kind !== 'none')
     .filter(({ node }) => view.nodes.some(({ name, state, cut }) => name === node && state === 'running' && !cut))
-    .toSorted((a, b) => Number(a.leads === true) - Number(b.leads === true));
-  const lastResort = options.fault === 'process' ? usableReplicas[0] : undefined;
+    .toSorted(compareFollowersFirst);
+  const killsOnlyServerProcess = options.fault === 'process';
+  const lastResort = killsOnlyServerProcess ? usableReplicas[0] : undefined;
   const writerReplica = usableReplicas.find(({ node }) => node !== target) ?? lastResort;
   if (writerReplica !== undefined) return writerReplica.node;
   throw new LabError(

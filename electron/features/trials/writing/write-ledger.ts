@@ -18,13 +18,13 @@ export interface WriteScore {
 
 export const createWriteScore = (): WriteScore => ({ acknowledged: 0, failed: 0, lost: 0 });
 
-/** An acknowledged write that is still tracked, so its row must not be removed. */
+/** An acknowledged write that is still tracked. Its row in the database must not be removed. */
 export interface TrackedWrite {
   readonly series: string;
+  /** The number of the write within its series. */
   readonly n: number;
-  /** When the write was acknowledged. */
   readonly at: Millis;
-  /** The chart's row for the client's side of a partition. */
+  /** The lane of the chart that shows the write. Each side of a partition has its own. */
   readonly lane: number;
   /** The counts of the client that sent it. */
   readonly score: WriteScore;
@@ -35,14 +35,14 @@ export interface TrackedWrite {
   readonly stream: string;
   /** The nodes whose replicas are known to have the write. */
   readonly replicaNodes: Set<string>;
-  /** Whether the last listing of rows contained the write. Null until it was checked. */
+  /** Whether the last check of the database's rows found the write. Null before its first check. */
   isListed: boolean | null;
   isAtRisk: boolean;
 }
 
 /**
- * The accounts of Keep writing: how many writes were acknowledged, failed, are at risk (a failover could lose them) or
- * were lost. To bound its memory, it only tracks the writes that can still be lost, and counts the others.
+ * The bookkeeping of Keep writing: how many writes were acknowledged, have failed, are at risk (a failover could lose
+ * them) or were lost. To bound its memory, it only tracks the writes that can still be lost, and counts the others.
  */
 export class WriteLedger {
   readonly total = createWriteScore();
@@ -50,8 +50,8 @@ export class WriteLedger {
   /** The number of writes that stopped being tracked before a check had confirmed them. */
   unchecked = 0;
   #tracked: TrackedWrite[] = [];
-  readonly #sent = new WriteSpans();
-  readonly #lost = new WriteSpans();
+  readonly #sentSpans = new WriteSpans();
+  readonly #lostSpans = new WriteSpans();
 
   constructor(private readonly capacity: number = maxTrackedWrites) {}
 
@@ -78,48 +78,48 @@ export class WriteLedger {
   get spans(): readonly WriteSpan[] {
     const atRisk = new WriteSpans();
     for (const { isAtRisk, lane, at } of this.#tracked) if (isAtRisk) atRisk.add(lane, 'at-risk', at);
-    return [...this.#sent.all, ...atRisk.all, ...this.#lost.all];
+    return [...this.#sentSpans.all, ...atRisk.all, ...this.#lostSpans.all];
   }
 
   recordAcknowledged(write: Omit<TrackedWrite, 'isListed' | 'isAtRisk'>): void {
-    for (const score of [this.total, write.score]) score.acknowledged += 1;
+    for (const counts of [this.total, write.score]) counts.acknowledged += 1;
     this.#tracked.push({ ...write, isListed: null, isAtRisk: false });
-    this.#sent.add(write.lane, 'acknowledged', write.at);
+    this.#sentSpans.add(write.lane, 'acknowledged', write.at);
   }
 
-  recordFailed(clientScore: WriteScore, lane: number, sentAt: Millis): void {
-    for (const score of [this.total, clientScore]) score.failed += 1;
-    this.#sent.add(lane, 'failed', sentAt);
+  recordFailed(clientCounts: WriteScore, lane: number, sentAt: Millis): void {
+    for (const counts of [this.total, clientCounts]) counts.failed += 1;
+    this.#sentSpans.add(lane, 'failed', sentAt);
   }
 
   /** Counts writes as lost, and stops tracking them. They stay lost even if a returning replica has them. */
   recordLost(writes: readonly TrackedWrite[]): void {
     for (const { score, lane, at } of writes) {
-      for (const one of [this.total, score]) one.lost += 1;
-      this.#lost.add(lane, 'lost', at);
+      for (const counts of [this.total, score]) counts.lost += 1;
+      this.#lostSpans.add(lane, 'lost', at);
     }
     this.#forget(writes);
   }
 
   /**
-   * Stops tracking writes that are old, listed and not at risk, if all of `replicaNodes` have them. While more than 90%
-   * of the capacity is used, the oldest such writes are dropped even if a replica lacks them.
+   * Stops tracking the safe writes that all `requiredNodes` have. A write is safe if it is old, was found in the last
+   * check, and is not at risk. Above 90% of the capacity, the oldest safe writes are dropped even if a node lacks them.
    */
-  settle(replicaNodes: readonly string[], now: Millis): void {
+  settle(requiredNodes: readonly string[], now: Millis): void {
     const oldSafeWrites = this.#tracked.filter(
       ({ at, isListed, isAtRisk }) => now - at >= minTrackedMs && isListed && !isAtRisk,
     );
     const surplus = this.#tracked.length - 0.9 * this.capacity;
     this.#forget(
       oldSafeWrites.filter(
-        ({ replicaNodes: on }, index) => index < surplus || replicaNodes.every((node) => on.has(node)),
+        ({ replicaNodes }, index) => index < surplus || requiredNodes.every((node) => replicaNodes.has(node)),
       ),
     );
   }
 
   /**
-   * Stops tracking all writes, because their rows are about to be removed or replaced. Those not yet confirmed count as
-   * `unchecked`.
+   * Stops tracking all writes, because their rows are about to be removed or replaced. Those that no check has
+   * confirmed are added to `uncheckedCount`.
    */
   close(): void {
     this.unchecked += this.#tracked.filter(({ isListed }) => isListed !== true).length;

@@ -8,7 +8,7 @@ import { waitForRun } from '../../../lib/rpc/wait-for-run.ts';
 /**
  * Performs a Quorate command of a walkthrough, such as `quorate kill`, through the backend's calls. Resolves when it is
  * done.
- * @param onRun receives each run that it starts, except those of drills and experiments, which have their own panels
+ * @param onRunStarted is called for each run, except those of drills and experiments, which have their own panels
  * @throws LabError as the command would
  */
 export async function performWalkthroughAction(
@@ -16,23 +16,26 @@ export async function performWalkthroughAction(
   lab: string,
   action: LabAction,
   signal: AbortSignal,
-  onRun?: Parameters<typeof replaceLab>[4],
+  onRunStarted?: (title: string, runId: string) => void,
 ): Promise<void> {
   const awaitRun = async ({ runId }: { readonly runId: string }) => {
-    if (action.verb !== 'drill' && action.verb !== 'experiment') onRun?.(`Changing ${lab}`, runId);
+    if (action.verb !== 'drill' && action.verb !== 'experiment') onRunStarted?.(`Changing ${lab}`, runId);
     await waitForRun(client, runId, signal);
   };
-  // For `node` and `disk`, a `node` of null means all nodes of the lab.
   switch (action.verb) {
     case 'node': {
+      const { node: targetNode, action: nodeOperation } = action;
+      const isForAllNodes = targetNode === null;
       // Stop the whole lab in one call, so that the guard knows that no node stays running.
-      if (action.node === null && action.action === 'stop') return client.call('lab.act', { lab, action: 'stop' });
-      const nodes = action.node === null ? await listNodeNames(client, lab) : [action.node];
-      await Promise.all(nodes.map((node) => client.call('node.act', { lab, node, action: action.action })));
+      if (isForAllNodes && nodeOperation === 'stop') return client.call('lab.act', { lab, action: 'stop' });
+      const nodes = isForAllNodes ? await listNodeNames(client, lab) : [targetNode];
+      await Promise.all(nodes.map((node) => client.call('node.act', { lab, node, action: nodeOperation })));
       return;
     }
     case 'disk': {
-      const nodes = action.node === null ? await listNodeNames(client, lab) : [action.node];
+      const { node: targetNode } = action;
+      const isForAllNodes = targetNode === null;
+      const nodes = isForAllNodes ? await listNodeNames(client, lab) : [targetNode];
       return awaitRun(
         await client.call('disk.break', { lab, nodes: [...nodes], fault: action.fault, force: action.force }),
       );
@@ -50,11 +53,13 @@ export async function performWalkthroughAction(
       );
     }
     case 'deploy':
-      return replaceLab(client, lab, action.needs, signal, onRun);
+      return replaceLab(client, lab, action.needs, signal, onRunStarted);
     case 'capture':
       return client.call('capture.start', { lab, ...action.request }, signal);
-    case 'drill':
-      return awaitRun(await client.call('lab.drill', { lab, ...action.asked }));
+    case 'drill': {
+      const { asked: drillOptions } = action;
+      return awaitRun(await client.call('lab.drill', { lab, ...drillOptions }));
+    }
     case 'link':
       return void (await client.call('links.set', { lab, links: [...action.links], seconds: action.seconds }, signal));
     case 'partition': {
@@ -73,18 +78,18 @@ export async function performWalkthroughAction(
 /**
  * Returns the action with roles such as `leader` replaced by the nodes that have them now. Drills and partitions are
  * left unchanged, because they resolve roles themselves in the database that they target.
- * @param report receives a sentence for each resolved role
+ * @param onRoleResolved receives a sentence that says which node a role stands for
  * @throws LabError as the command would
  */
 export async function resolveActionRoles(
   client: Pick<BackendClient, 'call'>,
   lab: string,
   action: LabAction,
-  report: (sentence: string) => void,
+  onRoleResolved: (sentence: string) => void,
   signal: AbortSignal,
 ): Promise<LabAction> {
   const resolveRoles = (...nodesOrRoles: string[]) =>
-    resolveNodesViaBackend(client, { lab, words: nodesOrRoles }, report, signal);
+    resolveNodesViaBackend(client, { lab, words: nodesOrRoles }, onRoleResolved, signal);
   if (action.verb === 'capture')
     return { ...action, request: { ...action.request, nodes: [...(await resolveRoles(...action.request.nodes))] } };
   if (action.verb === 'link') {

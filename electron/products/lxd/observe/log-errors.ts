@@ -1,34 +1,32 @@
 import type { Millis } from '../../../../shared/model/observed.ts';
 import type { LogLine } from '../../../../shared/model/logs.ts';
 
-/** The age up to which a log line counts as recent. A daemon that cannot reach the database logs that once a minute. */
+/**
+ * The age up to which a log line counts as recent. It exceeds a minute, because a daemon only repeats some errors once
+ * a minute.
+ */
 const maxAgeMs = 75_000;
 
 /** Harmless errors that every start in a lab logs, see the README of the node image. */
-const harmlessErrors = /cpuset|instance types/i;
+const harmlessErrorPattern = /cpuset|instance types/i;
 
 /** Matches warnings that concern the cluster, and the lines without a level that the daemon prints when it exits. */
-const clusterMessages =
+const clusterMessagePattern =
   /heartbeat|time skew|Wait for other cluster|dqlite|cowsql|raft|transaction|global database|^Error: |^panic: |Assertion /i;
 
 /** Selects the recent lines of a daemon's log that can explain a problem of the cluster, the newest first. */
 export function selectRecentErrors(lines: readonly LogLine[], now: Millis): readonly LogLine[] {
-  return lines
-    .filter(
-      ({ at, level, text }) =>
-        now - at < maxAgeMs && (level === 'error' ? !harmlessErrors.test(text) : clusterMessages.test(text)),
-    )
-    .toReversed();
+  const isRelevant = ({ level, text }: LogLine) =>
+    level === 'error' ? !harmlessErrorPattern.test(text) : clusterMessagePattern.test(text);
+  return lines.filter((line) => now - line.at < maxAgeMs && isRelevant(line)).toReversed();
 }
 
-/**
- * Whether the daemon has recently logged that it waits for older members to be upgraded. It repeats that once a minute.
- */
+/** Whether the daemon has recently logged that it waits for older members to be upgraded. */
 export const isWaitingForUpgrade = (lines: readonly LogLine[], now: Millis): boolean =>
   selectRecentErrors(lines, now).some(({ text }) => text.includes('Wait for other cluster'));
 
 /** Matches the lines that a daemon prints when its start fails. */
-const failedStart = /Failed to start the daemon|^panic: |Assertion /;
+const failedStartPattern = /Failed to start the daemon|^panic: |Assertion /;
 
 /**
  * Returns the error of a daemon in a crash loop, or null if it is not in one. A crash loop means at least two failed
@@ -36,7 +34,9 @@ const failedStart = /Failed to start the daemon|^panic: |Assertion /;
  * @param errors the recent errors, the newest first
  */
 export function findCrashLoopError(errors: readonly LogLine[], now: Millis): LogLine | null {
-  const [last, previous] = errors.filter(({ at, text }) => now - at < 15_000 && failedStart.test(text));
-  const hasFailedTwice = previous !== undefined;
-  return hasFailedTwice ? (last ?? null) : null;
+  const [newestFailure, previousFailure] = errors.filter(
+    ({ at, text }) => now - at < 15_000 && failedStartPattern.test(text),
+  );
+  const hasFailedTwice = previousFailure !== undefined;
+  return hasFailedTwice ? (newestFailure ?? null) : null;
 }

@@ -33,25 +33,23 @@ export function watchOvn(lab: ObservedLab, sources: OvnSources): ProductWatch {
 }
 
 /**
- * Owns the parts of the observer. `react` drops the cached observations after each change, and `current` rebuilds them.
- *
- * Three helpers have a method `round`, which runs one evaluation and passes a function to it:
- * - `#debouncer` passes `hasPersisted`, which says whether a problem has existed for a given time.
- * - `#quotes` passes `findQuote`, which finds a log line.
- * - `#delays` passes `isDue`, which says whether a problem of some nodes has existed long enough for a warning.
+ * Owns the parts of the observer. `react` is called after each change and drops the cached observations, and `current`
+ * rebuilds them.
+ * Three helpers have a method `round`. It runs its callback as one evaluation of the lab, and gives the callback a
+ * query function, such as `hasPersisted`.
  */
 class OvnWatch implements ProductWatch {
   readonly #databases: OvnDatabases;
   /** The client probe of each database, by database id. */
-  readonly #probes = new Map<string, (database: DatabaseView) => ProbedDatabase>();
+  readonly #clientProbes = new Map<string, (database: DatabaseView) => ProbedDatabase>();
   /** The schema check of each database, by database id. */
-  readonly #schemas = new Map<string, SchemaCheck>();
+  readonly #schemaChecks = new Map<string, SchemaCheck>();
   readonly #northd: NorthdWatch;
-  readonly #quotes: LogQuotes;
+  readonly #logQuotes: LogQuotes;
   /** The observer of the chassis, or null if the lab's nodes are not chassis. */
   readonly #chassis: ChassisWatch | null;
   readonly #northbound: TablesWatch;
-  readonly #network: NetworkReader;
+  readonly #networkReader: NetworkReader;
   /** The product's list of members, or null if it has none. */
   readonly #membership: ProductMembership | null;
   /**
@@ -60,7 +58,7 @@ class OvnWatch implements ProductWatch {
    */
   #cachedObservations: Observations | null = null;
   readonly #debouncer: ProblemDebouncer;
-  readonly #delays: FaultDelays;
+  readonly #faultDelays: FaultDelays;
 
   constructor(
     private readonly lab: ObservedLab,
@@ -68,7 +66,7 @@ class OvnWatch implements ProductWatch {
   ) {
     const { nodes } = lab;
     this.#debouncer = lab.add(new ProblemDebouncer(lab.reportChange));
-    this.#delays = lab.add(new FaultDelays(lab));
+    this.#faultDelays = lab.add(new FaultDelays(lab));
     const databases = new OvnDatabases(lab, sources, {
       nodeAt: (address) => nodes.findByAddress(address),
       nodeAnswers: (node) => this.#observeNode(node).answers,
@@ -78,15 +76,16 @@ class OvnWatch implements ProductWatch {
     });
     this.#databases = lab.add(databases);
     const { clients } = sources;
+    // The database `cluster` is MicroOVN's own, and gets neither a client probe nor a schema check.
     for (const database of sources.databases) {
       if (database.id === 'cluster') continue;
       const { id } = database;
       const getRemotes = (node: string) => this.#getRemotesSetting(node, id);
       if (clients !== undefined)
-        this.#probes.set(database.id, probeClients(lab, createOvsdbProbe(lab, database, clients, getRemotes)));
+        this.#clientProbes.set(database.id, probeClients(lab, createOvsdbProbe(lab, database, clients, getRemotes)));
     }
     this.#northd = lab.add(new NorthdWatch(lab, sources));
-    this.#quotes = lab.add(new LogQuotes(lab));
+    this.#logQuotes = lab.add(new LogQuotes(lab));
     this.#chassis = sources.chassis === null ? null : lab.add(new ChassisWatch(lab, sources.chassis));
     const contents = {
       nb: databases.monitorContents('nb', northboundTables),
@@ -94,9 +93,9 @@ class OvnWatch implements ProductWatch {
     };
     for (const database of sources.databases)
       if (database.id !== 'cluster')
-        this.#schemas.set(database.id, lab.add(new SchemaCheck(lab, database, contents[database.id].watch)));
+        this.#schemaChecks.set(database.id, lab.add(new SchemaCheck(lab, database, contents[database.id].watch)));
     this.#northbound = contents.nb.watch;
-    this.#network = new NetworkReader(contents.nb, contents.sb, {
+    this.#networkReader = new NetworkReader(contents.nb, contents.sb, {
       nodeOf: (chassis) => this.#findChassisNode(chassis),
       runs: (node) => nodes.getState(node) === 'running',
       bfdOf: (node) => this.#chassis?.getBfdState(node) ?? null,
@@ -114,12 +113,12 @@ class OvnWatch implements ProductWatch {
 
   current(): Observations {
     this.#cachedObservations ??= this.#debouncer.round(this.lab.now(), (hasPersisted) =>
-      this.#quotes.round((findQuote) => this.#build(hasPersisted, findQuote)),
+      this.#logQuotes.round((findQuote) => this.#buildObservations(hasPersisted, findQuote)),
     );
     const [nbGlobalRow] = this.#northbound.tables.table('NB_Global').values();
-    // A member is unfinished if its workload port was never connected. That check depends on the current time, so it is
-    // not cached. It is skipped if the Northbound was loaded from a user's file, which could look like an interrupted
-    // deploy.
+    // Members whose workload port was never connected are marked as unfinished. That depends on the current time, so it
+    // is not cached. It is skipped if the Northbound was loaded from a user's file, which could look like an
+    // interrupted deploy.
     return this.sources.hasWorkloads === true && !hasLoadedMarker(nbGlobalRow)
       ? addUnfinishedMembers(this.#cachedObservations, this.lab)
       : this.#cachedObservations;
@@ -129,15 +128,15 @@ class OvnWatch implements ProductWatch {
    * Builds the observations in stages: the databases with the results of the client probes, the logical network,
    * northd, and the chassis with their tunnels. The warnings of all stages are then combined.
    */
-  #build(hasPersisted: HasPersisted, findQuote: FindQuote): Observations {
+  #buildObservations(hasPersisted: HasPersisted, findQuote: FindQuote): Observations {
     const { nodes } = this.lab;
     const { names: nodeNames } = nodes;
     const probedDatabases = this.#databases
       .views()
-      .map((database) => this.#probes.get(database.id)?.(database) ?? { database, warnings: [] });
+      .map((database) => this.#clientProbes.get(database.id)?.(database) ?? { database, warnings: [] });
     const members = this.#membership?.all ?? null;
-    // `backlog` is what northd has not processed yet, and `lags` says which chassis are behind the Southbound.
-    const { logical, network, backlog, lags, northdVersion } = this.#network.read(nodeNames);
+    // `backlog` is what northd has not processed yet.
+    const { logical, network, backlog, lags, northdVersion } = this.#networkReader.read(nodeNames);
     const northd = this.#northd.evaluate(
       probedDatabases.map(({ database }) => database),
       { backlog, revision: network },
@@ -147,11 +146,7 @@ class OvnWatch implements ProductWatch {
     const chassisNodes = logical.chassis.map((view) => ({ name: view.name, node: this.#findChassisNode(view) }));
     const nodesWithChassis = new Set(chassisNodes.map(({ node }) => node));
     const southbound = databases.find(({ id }) => id === 'sb');
-    const southboundWorks =
-      logical.sb.answers &&
-      southbound !== undefined &&
-      southbound.outage === undefined &&
-      getQuorum(southbound).leader !== null;
+    const southboundWorks = logical.sb.answers && southbound !== undefined && acceptsWrites(southbound);
     const { tunnels = [], warnings: chassisWarnings = [] } =
       this.#chassis?.evaluate(
         {
@@ -165,14 +160,17 @@ class OvnWatch implements ProductWatch {
         },
         findQuote,
       ) ?? {};
-    const fewRemotesWarnings = this.#delays.round((isDue) =>
+    const fewRemotesWarnings = this.#faultDelays.round((isDue) =>
       databases.flatMap((one) => this.#checkRemotes(one, isDue)),
     );
-    // A node whose client fails already has a warning with its error, so it gets none about too few addresses.
+    // A node whose client fails already has a warning with that error, so it gets no warning about too few remotes.
     const failingNodes = [
       ...chassisWarnings.map(({ node }) => node),
       ...probedDatabases.flatMap((one) => one.warnings.map(({ quote }) => quote?.node)),
     ];
+    // While the Southbound is unresponsive, nothing shows that a chassis is missing, so the node stays listed.
+    const isListedAsChassis = (node: string) =>
+      nodesWithChassis.has(node) || !logical.sb.answers || nodes.getState(node) !== 'running';
     const northdVersions = new Map(nodeNames.map((node) => [node, this.#northd.getVersion(node)]));
     const unformedNodes = nodes.running.filter(
       (node) => this.sources.isClient?.(node) !== true && this.#databases.isUnformed(node),
@@ -184,14 +182,9 @@ class OvnWatch implements ProductWatch {
     return {
       databases,
       members: members?.map(({ member }) => member) ?? [],
-      // While the Southbound is unresponsive, nothing shows that a chassis is missing, so the node stays listed.
-      clients: nodeNames.filter(
-        (node) =>
-          this.sources.isClient?.(node) === true &&
-          (nodesWithChassis.has(node) || !logical.sb.answers || nodes.getState(node) !== 'running'),
-      ),
+      clients: nodeNames.filter((node) => this.sources.isClient?.(node) === true && isListedAsChassis(node)),
       tunnels,
-      logical: { ...logical, chassis: logical.chassis.map((view) => this.#withConnection(view)) },
+      logical: { ...logical, chassis: logical.chassis.map((view) => this.#markIfConnected(view)) },
       network,
       services: new Map(nodeNames.map((node) => [node, listServices(node)])),
       versions: new Map(
@@ -207,13 +200,17 @@ class OvnWatch implements ProductWatch {
         ...this.#databases.warnings(hasPersisted, findQuote),
         ...probedDatabases.flatMap((one) => one.warnings),
         ...databases
-          .flatMap((one) => this.#schemas.get(one.id)?.warnings(getQuorum(one).leader) ?? [])
-          .map((one) => adviseUpgradeBeforeConversion(this.lab.request.name, one, northdVersions)),
+          .flatMap((one) => this.#listSchemaWarnings(one))
+          .map((warning) => adviseUpgradeBeforeConversion(this.lab.request.name, warning, northdVersions)),
         ...northd.warnings,
         ...chassisWarnings,
         ...fewRemotesWarnings.filter(({ node }) => !failingNodes.includes(node)),
       ],
     };
+  }
+
+  #listSchemaWarnings(database: DatabaseView): readonly Warning[] {
+    return this.#schemaChecks.get(database.id)?.warnings(getQuorum(database).leader) ?? [];
   }
 
   /**
@@ -255,7 +252,7 @@ class OvnWatch implements ProductWatch {
   }
 
   /** Marks a chassis as `connected` if the observer has seen its ovn-controller connected to the Southbound. */
-  #withConnection(view: ChassisView): ChassisView {
+  #markIfConnected(view: ChassisView): ChassisView {
     return this.#chassis?.isConnected(this.#findChassisNode(view) ?? '') === true ? { ...view, connected: true } : view;
   }
 
@@ -269,11 +266,12 @@ class OvnWatch implements ProductWatch {
     const servers = this.#databases.listServers(node);
     const ovs = this.#chassis?.switches.get(node);
     const lastResponseAt = Math.max(ovs?.lastAnswerAt ?? 0, ...servers.map(({ lastAnswerAt }) => lastAnswerAt ?? 0));
+    const hasNeverResponded = lastResponseAt === 0;
     const responds = ovs?.answers === true || servers.some(({ nodeResponds }) => nodeResponds);
     return toObserved('ovsdb-server', {
-      lastAnswerAt: lastResponseAt === 0 ? null : lastResponseAt,
+      lastAnswerAt: hasNeverResponded ? null : lastResponseAt,
       answers: this.lab.nodes.getState(node) === 'running' && responds,
-      asking: lastResponseAt === 0 && this.#databases.asking(node),
+      asking: hasNeverResponded && this.#databases.asking(node),
     });
   }
 
@@ -284,17 +282,19 @@ class OvnWatch implements ProductWatch {
     nodesWithChassis: ReadonlySet<string | null>,
   ): readonly string[] {
     const replicas = databases.flatMap((database) => database.replicas.filter((replica) => replica.node === node));
-    const services = [
-      replicas.some(({ answers, votes }) => answers && votes !== null) && 'central',
-      // northd is only listed if the user starts it. In other recipes it is part of `central`, or a resource of the
-      // cluster manager.
-      this.sources.northd.startedBy === 'user' && this.#northd.isRunning(node) && 'northd',
-      nodesWithChassis.has(node) && 'chassis',
-      this.#chassis?.switches.get(node)?.answers === true && 'switch',
-    ];
-    return services.filter((service) => service !== false);
+    const services: string[] = [];
+    if (replicas.some(({ answers, votes }) => answers && votes !== null)) services.push('central');
+    // northd is only listed if the user starts it. In other recipes it is part of `central`, or a resource of the
+    // cluster manager.
+    if (this.sources.northd.startedBy === 'user' && this.#northd.isRunning(node)) services.push('northd');
+    if (nodesWithChassis.has(node)) services.push('chassis');
+    if (this.#chassis?.switches.get(node)?.answers === true) services.push('switch');
+    return services;
   }
 }
+
+const acceptsWrites = (database: DatabaseView): boolean =>
+  database.outage === undefined && getQuorum(database).leader !== null;
 
 /** Returns the services that the product lists for a node. */
 function getListedServices(members: readonly ProductMember[], node: string): readonly string[] {

@@ -32,27 +32,33 @@ export function listStoppedServerWarnings(
   if (service === undefined || log === undefined) return [];
   return replicas.flatMap(({ node, kind, impaired }): readonly Warning[] => {
     if (kind !== 'stopped' || impaired !== undefined) return [];
-    const state = serviceStates.request(node)?.services.get(service.name);
-    if (!hasPersisted(`${id} stopped ${node}`, debounceMs) || state === undefined) return [];
-    const about = { node, database: id };
-    if (state.isCrashing) {
-      const advice = explainError(findQuote(node, log, exitLogPatterns), crashCauses(lab, node));
-      return [{ code: 'replica/crashing', message: `${short} keeps crashing on ${node}.`, ...advice, ...about }];
+    const serviceState = serviceStates.request(node)?.services.get(service.name);
+    if (!hasPersisted(`${id} stopped ${node}`, debounceMs) || serviceState === undefined) return [];
+    const subject = { node, database: id };
+    if (serviceState.isCrashing) {
+      const advice = explainError(findQuote(node, log, exitLogPatterns), listCrashCauses(lab, node));
+      return [{ code: 'replica/crashing', message: `${short} keeps crashing on ${node}.`, ...advice, ...subject }];
     }
     // runit is about to start the server.
-    if (state.isWanted) return [];
-    const start = advise(lab, 'Start it', { do: 'type', node, command: service.start });
+    if (serviceState.isWanted) return [];
+    const startAdvice = advise(lab, 'Start it', { do: 'type', node, command: service.start });
     return [
-      { code: 'replica/stopped', message: `${short} is stopped on ${node}.`, ...start, ...about, unfinished: true },
+      {
+        code: 'replica/stopped',
+        message: `${short} is stopped on ${node}.`,
+        ...startAdvice,
+        ...subject,
+        unfinished: true,
+      },
     ];
   });
 }
 
 /**
- * Lists the known causes of a crash, each with its advice. The patterns are messages of ovsdb-server 3.5, and one of
- * 3.1.
+ * Lists the known causes of a crash, each with its advice. The patterns match the log messages of ovsdb-server 3.1 and
+ * 3.5.
  */
-const crashCauses = (lab: string, node: string): readonly KnownCause[] => [
+const listCrashCauses = (lab: string, node: string): readonly KnownCause[] => [
   { pattern: /No space left on device/, advice: () => ({ fix: `Free some space on ${node}.` }) },
   {
     pattern: /assertion txn_json failed/,

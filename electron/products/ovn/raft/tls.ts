@@ -35,13 +35,13 @@ export const renewOvnCertificateAction = nodeAction({
       throw new LabError('input/invalid', `${request.name} uses plain TCP, so it has no certificates.`);
   },
   plan: ({ found, node }) => {
-    for (const needed of [node, certificateAuthorityNode])
-      if (!found.nodes.some((one) => one.node === needed && one.state === 'running'))
-        throw new LabError('node/not-running', `${needed} is not running.`, { field: 'node' });
+    for (const requiredNode of [node, certificateAuthorityNode])
+      if (!found.nodes.some((one) => one.node === requiredNode && one.state === 'running'))
+        throw new LabError('node/not-running', `${requiredNode} is not running.`, { field: 'node' });
     const { certificate, key } = getRaftTlsFiles(node);
-    const withAuthority = false;
+    const createsAuthority = false;
     return [
-      ...certificateSteps([{ node }], withAuthority),
+      ...certificateSteps([{ node }], createsAuthority),
       // Touch both files, because a daemon only loads the pair if it finds a new key and, at the same moment, a new
       // certificate.
       commandsStep('load', `Let the daemons of ${node} load it`, [[on(node, 'touch', certificate, key)]]),
@@ -49,19 +49,16 @@ export const renewOvnCertificateAction = nodeAction({
   },
 });
 
-/**
- * Plans issuing certificates for these nodes with `ovs-pki` on node-1, and copying them to the nodes.
- * @param withAuthority whether to create the certificate authority first
- */
+/** Plans issuing certificates for these nodes with `ovs-pki` on node-1, and copying them to the nodes. */
 export function certificateSteps(
   labNodes: readonly { readonly node: string }[],
-  withAuthority: boolean,
+  createsAuthority: boolean,
 ): readonly Step[] {
   const names = labNodes.map(({ node }) => node).join(', ');
   const stepIdSuffix = labNodes.length === 1 ? `:${labNodes[0]?.node}` : '';
   return [
     commandsStep(`certificates${stepIdSuffix}`, `Issue certificates for ${names}`, [
-      [...(withAuthority ? buildAuthorityCommands() : []), ...labNodes.map(({ node }) => buildIssueCommand(node))],
+      [...(createsAuthority ? buildAuthorityCommands() : []), ...labNodes.map(({ node }) => buildIssueCommand(node))],
     ]),
     ...labNodes
       .filter(({ node }) => node !== certificateAuthorityNode)

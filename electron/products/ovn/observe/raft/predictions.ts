@@ -3,18 +3,19 @@ import { getQuorum } from '../../../../../shared/verdict/quorum.ts';
 import { listNodeCombinations, withDisconnectedFollowers } from '../../../../core/observers/disconnected-followers.ts';
 
 /**
- * Adds to a Raft database's view the consequences of a full disk on its leader, `node`. The leader still commits until
- * the last block of its file is full too. Then it steps down, and the others need a majority without it. So this
- * predicts an outage, or the node losses that would cause one.
+ * Adds to a Raft database's view the consequences of a full disk on its leader. The leader still commits until the last
+ * block of its file is full too. Then it steps down, and the other voters need a majority without it. If they are too
+ * few, this predicts an outage. Otherwise it predicts which node losses would cause one.
  */
-export function predictFullLeaderDisk(database: DatabaseView, node: string): DatabaseView {
+export function predictFullLeaderDisk(database: DatabaseView, leader: string): DatabaseView {
   const { voting, needed } = getQuorum(database);
-  const others = voting.filter((one) => one !== node);
-  const why = `${node} is about to lose its vote in ${database.short}: disk full`;
-  if (others.length < needed) return { ...database, outage: { why } };
-  // Every smallest set of further losses that leaves fewer voters than are needed.
-  const predictions = listNodeCombinations(others, others.length - needed + 1).map((without) => ({
-    without,
+  const otherVoters = voting.filter((one) => one !== leader);
+  const why = `${leader} is about to lose its vote in ${database.short}: disk full`;
+  if (otherVoters.length < needed) return { ...database, outage: { why } };
+  // Writes fail after this many further losses, since fewer voters than `needed` are then left.
+  const fatalLossCount = otherVoters.length - needed + 1;
+  const predictions = listNodeCombinations(otherVoters, fatalLossCount).map((lostNodes) => ({
+    without: lostNodes,
     fails: why,
   }));
   return { ...database, predictions: [...(database.predictions ?? []), ...predictions] };
@@ -25,8 +26,8 @@ export const predictBrokenRaftLinks = (database: DatabaseView): DatabaseView =>
   withDisconnectedFollowers(database, areDisconnected);
 
 /**
- * Whether two servers are disconnected from each other. A connection in either direction is enough. A failed attempt is
- * also required, because servers that have just joined have not tried to connect yet.
+ * Whether neither of two servers has a connection to the other, and at least one has tried and failed. The failed
+ * attempt is required because servers that have just joined have not tried to connect yet.
  */
 function areDisconnected(a: Replica, b: Replica): boolean {
   // A server that does not report its peers is assumed to reach all of them.

@@ -12,7 +12,7 @@ import { databaseClone, configureCluster, databaseResource } from './scripts.ts'
 
 const killBackup: FaultStep = { on: 'follower', act: 'kill' };
 const killBackups: FaultStep = { on: 'followers', act: 'kill' };
-const quorumPolicy = (policy: string) => configureCluster(`pcs property set no-quorum-policy=${policy}`);
+const setNoQuorumPolicy = (policy: string) => configureCluster(`pcs property set no-quorum-policy=${policy}`);
 
 /**
  * Troubles that check the headline's fault tolerance where it depends on Corosync's votes, and on what Pacemaker does
@@ -44,14 +44,14 @@ export const pacemakerQuorumTroubles: readonly Trouble[] = [
   marginTrouble({
     name: 'backup-killed-ignore',
     title: 'A backup is killed, with no-quorum-policy=ignore',
-    stage: [quorumPolicy('ignore'), killBackup],
+    stage: [setNoQuorumPolicy('ignore'), killBackup],
     margin: survivesAnyNode,
   }),
   ...['ignore', 'freeze'].map((policy) =>
     marginTrouble({
       name: `majority-killed-${policy}`,
       title: `Both backups are killed, with no-quorum-policy=${policy}`,
-      stage: [quorumPolicy(policy), killBackups],
+      stage: [setNoQuorumPolicy(policy), killBackups],
       margin: dependsOnNodes('leader'),
       warning: 'database/no-quorum',
     }),
@@ -69,23 +69,24 @@ const northboundFile = `${debianOvnFolders.dataDir}/ovnnb_db.db`;
 const serverCommandPrefix = `${appctlScript(debianOvnFolders)} ovsdb-server`;
 
 /**
- * A script that moves the Northbound's file to the small file system /run while the node is in standby, and fills that.
+ * A script that fills the disk of the Northbound. It puts the node in standby, moves the database file to the small
+ * file system /run, brings the node back, and fills /run.
  */
-const fillDisk = `pcs node standby "$node" --wait=60
+const fillDiskScript = `pcs node standby "$node" --wait=60
 mkdir /run/small && mv ${northboundFile} /run/small/ && ln -s /run/small/ovnnb_db.db ${northboundFile}
 pcs node unstandby "$node" --wait=60
 head -c 70M /dev/zero >/run/small/fill || df --output=avail /run | grep -x " *0"`;
 
 /**
- * Waits until the backup is blocked, which happens when its next start has timed out. Until then, a promotion would
- * wait for that start.
+ * Waits until Pacemaker has blocked the backup from starting, which happens once a start has timed out. Until then, a
+ * promotion would wait for that start.
  */
-const untilBlocked: FaultStep = {
+const waitUntilFollowerBlocked: FaultStep = {
   on: 'leader',
   run: `until crm_failcount --query --resource ${databaseResource} --node "$follower" | grep INFINITY; do sleep 1; done`,
 };
 
-const scoreRule = (score: string, node: string) =>
+const buildPromotionScoreCommand = (score: string, node: string) =>
   `pcs constraint location ${databaseClone} rule role=Promoted score=${score} '#uname' eq ${node}`;
 const enableFencingFor = (hosts: string) =>
   configureCluster(`pcs stonith create fence null hostlist="${hosts}"\npcs property set stonith-enabled=true`);
@@ -116,7 +117,7 @@ export const pacemakerPromotionTroubles: readonly Trouble[] = [
         on: 'follower',
         run: `chmod -x /usr/share/ovn/scripts/ovn-ctl; ${signalNorthboundScript(debianOvnFolders, 'KILL')}`,
       },
-      untilBlocked,
+      waitUntilFollowerBlocked,
     ],
     margin: survivesAnyNode,
     warning: 'resource/failed',
@@ -124,7 +125,9 @@ export const pacemakerPromotionTroubles: readonly Trouble[] = [
   marginTrouble({
     name: 'backups-unpromotable',
     title: 'No backup may be promoted',
-    stage: [configureCluster(`for one in $follower $other; do ${scoreRule('-INFINITY', '$one')}; done`)],
+    stage: [
+      configureCluster(`for one in $follower $other; do ${buildPromotionScoreCommand('-INFINITY', '$one')}; done`),
+    ],
     margin: survivesOnlyFollowers,
     warning: 'replica/blocked',
   }),
@@ -132,9 +135,9 @@ export const pacemakerPromotionTroubles: readonly Trouble[] = [
     name: 'wrong-source',
     title: 'The preferred backup follows nobody',
     stage: [
-      // Both backups have a score of 5 and the promoted server has 10. Without this rule, Pacemaker may choose the
-      // healthy backup.
-      configureCluster(scoreRule('3', '$follower')),
+      // Make this backup the preferred one. Both backups have a promotion score of 5, and the promoted server has 10,
+      // so adding 3 prefers this backup without causing a switchover.
+      configureCluster(buildPromotionScoreCommand('3', '$follower')),
       {
         on: 'follower',
         run: `${serverCommandPrefix}/set-active-ovsdb-server tcp:192.0.2.254:6641\n${serverCommandPrefix}/connect-active-ovsdb-server\n${serverCommandPrefix}/set-sync-exclude-tables ''`,
@@ -147,7 +150,7 @@ export const pacemakerPromotionTroubles: readonly Trouble[] = [
   marginTrouble({
     name: 'disk-full',
     title: 'The disk of a backup is full',
-    stage: [{ on: 'follower', run: fillDisk }, { on: 'leader', run: bulkWriteScript }, untilBlocked],
+    stage: [{ on: 'follower', run: fillDiskScript }, { on: 'leader', run: bulkWriteScript }, waitUntilFollowerBlocked],
     margin: survivesAnyNode,
     warning: 'resource/failed',
     allowedWarnings: ['replica/cannot-write'],

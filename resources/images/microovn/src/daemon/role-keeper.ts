@@ -8,49 +8,50 @@ import { writeDaemonLog } from './log.ts';
 const RETRY_DELAY_MS = 3000;
 const POLL_INTERVAL_MS = 1000;
 /** How long a server that has just started can take to connect, in ms: several election timers. */
-const CONTACT_TIMEOUT_MS = 5000;
+const CONNECT_TIMEOUT_MS = 5000;
 
 /**
  * Applies the database role that the leader has assigned to this MicroOVN member (its `assignment`), and records it as
- * the member's `role` once it is in effect.
- * Each role needs a different mode of the node's database server: a voter runs a Raft server, a stand-by runs a relay
- * of the voters, and a spare runs no server. `database.reselect()` makes the member's connection switch to the best
- * server after such a change.
+ * the member's `role` once it is in effect. Each role needs a different mode of the node's database server: a voter
+ * runs a Raft server, a stand-by runs an OVSDB relay (a cache of the voters' data), and a spare runs no server.
  */
 export class RoleKeeper {
-  #running = false;
-  #isRunRequested = false;
-  #stopped = false;
+  #isReconciling = false;
+  #isReconcileRequested = false;
+  #isStopped = false;
   #retryTimer: NodeJS.Timeout | null = null;
   readonly #pollTimer: NodeJS.Timeout;
 
   constructor(private readonly member: LocalMember) {
-    member.database.onChange(() => void this.#run());
-    // Only a session with this node's own server shows whether this node leads. That server can become ready without
-    // any event, so poll it and then switch to it.
+    member.database.onChange(() => void this.#reconcile());
+    // The member must use its own node's server, because only that server can say whether this node leads. No event
+    // announces that the server is ready, so poll it.
     this.#pollTimer = setInterval(() => {
       const { database, server } = this.member;
       if (!database.usesLocalServer && server.mode === 'raft')
         void server.isConnected().then((isConnected) => {
-          if (isConnected && !this.#stopped) database.reselect();
+          if (isConnected && !this.#isStopped) database.reselect();
         });
     }, POLL_INTERVAL_MS);
     this.#pollTimer.unref();
   }
 
   stop(): void {
-    this.#stopped = true;
+    this.#isStopped = true;
     clearInterval(this.#pollTimer);
     if (this.#retryTimer !== null) clearTimeout(this.#retryTimer);
   }
 
-  /** Applies the current assignment, if there is one. A call during a run causes one more run afterwards. */
-  async #run(): Promise<void> {
-    this.#isRunRequested = true;
-    if (this.#running) return;
-    this.#running = true;
-    while (this.#isRunRequested && !this.#stopped) {
-      this.#isRunRequested = false;
+  /**
+   * Applies the current assignment, if there is one. If it is called while it is working, it makes one more pass
+   * afterwards.
+   */
+  async #reconcile(): Promise<void> {
+    this.#isReconcileRequested = true;
+    if (this.#isReconciling) return;
+    this.#isReconciling = true;
+    while (this.#isReconcileRequested && !this.#isStopped) {
+      this.#isReconcileRequested = false;
       const snapshot = this.member.database.snapshot;
       const ownRecord = snapshot?.members.find(({ name }) => name === this.member.identity.name);
       if (snapshot === null || ownRecord === undefined || ownRecord.assignment === null) continue;
@@ -61,7 +62,7 @@ export class RoleKeeper {
         this.#scheduleRetry();
       }
     }
-    this.#running = false;
+    this.#isReconciling = false;
   }
 
   async #applyRole(role: AssignedMemberRole, ownRecord: ClusterMemberRow, snapshot: ClusterContents): Promise<void> {
@@ -72,7 +73,7 @@ export class RoleKeeper {
       case 'voter': {
         const isVotingAlready = server.mode === 'raft' && (ownRecord.role === 'voter' || (await server.isConnected()));
         if (!isVotingAlready) {
-          // Without another voter, this would create a separate database.
+          // A join without another voter would create a separate database.
           if (voterAddresses.length === 0) return;
           writeDaemonLog(`role: becomes a voter beside ${voterAddresses.join(', ')}`);
           await server.join(ownRecord.address, voterAddresses);
@@ -96,15 +97,15 @@ export class RoleKeeper {
   }
 
   /**
-   * Gives up the vote. A server that is connected to its cluster must leave Raft properly, because one of two voters
-   * cannot continue alone. A server that does not connect in time was removed while it was offline, and is only
-   * stopped.
+   * Gives up the vote. A server that is connected to its cluster must leave Raft properly: otherwise it would still
+   * count as a voter, and the other of two voters would lose its quorum. A server that does not connect in time is
+   * assumed to have been removed while it was offline, and is only stopped.
    */
   async #giveUpVote(): Promise<void> {
     const { server, database } = this.member;
     writeDaemonLog('role: gives up its vote');
     try {
-      await server.waitUntilConnected(CONTACT_TIMEOUT_MS);
+      await server.waitUntilConnected(CONNECT_TIMEOUT_MS);
       await server.leave();
     } catch (error) {
       writeDaemonLog(`role: its server was removed already: ${describeThrownValue(error)}`);
@@ -115,6 +116,6 @@ export class RoleKeeper {
 
   #scheduleRetry(): void {
     if (this.#retryTimer !== null) clearTimeout(this.#retryTimer);
-    this.#retryTimer = setTimeout(() => void this.#run(), RETRY_DELAY_MS);
+    this.#retryTimer = setTimeout(() => void this.#reconcile(), RETRY_DELAY_MS);
   }
 }
