@@ -12,32 +12,34 @@ import { restrictNavigation, denyPermissions, openWindow } from './window.ts';
  * The entry point of the desktop app. The order matters: the URL scheme has to be registered before the app is ready,
  * and the single-instance lock has to be taken before a window is opened.
  */
-const dist = import.meta.dirname;
+const distFolder = import.meta.dirname;
+/** The route that leaves the window on its current screen. */
+const currentScreen = '';
 let window: BrowserWindow | null = null;
-/** A link that arrived before the app was ready. macOS passes it as an event. */
-let linkBeforeReady: string | undefined;
-const backend = new BackendProcess(join(dist, 'backend.js'));
+/** A deep link (`quorate://…`) that arrived before the app was ready. macOS passes it as an event. */
+let deepLinkBeforeReady: string | undefined;
+const backend = new BackendProcess(join(distFolder, 'backend.js'));
 
-/** Opens or raises the window. @param route a hash route such as `#/link?…`, or empty to stay on the current screen */
+/** Opens or raises the window. @param route a hash route such as `#/link?…`, or `currentScreen` */
 function showWindow(route: string): void {
   if (window === null || window.isDestroyed()) {
-    window = openWindow(join(dist, 'preload.cjs'), route);
+    window = openWindow(join(distFolder, 'preload.cjs'), route);
     return;
   }
-  if (route !== '') void window.loadURL(`${appOrigin}/index.html${route}`);
+  if (route !== currentScreen) void window.loadURL(`${appOrigin}/index.html${route}`);
   if (window.isMinimized()) window.restore();
   window.show();
   window.focus();
 }
 
-/** Shows the window, at the screen of a `quorate://` link if the link is valid. */
-function openLink(link: string | undefined): void {
-  const route = link === undefined ? null : parseDeepLink(link);
-  showWindow(route ?? '');
+/** Shows the window. If the deep link is valid, the window goes to its screen. */
+function openDeepLink(deepLink: string | undefined): void {
+  const route = deepLink === undefined ? null : parseDeepLink(deepLink);
+  showWindow(route ?? currentScreen);
 }
 
 /** Installs the `quorate` command on the PATH, and reports the result in a dialog. */
-async function addCommand(appPackage: DesktopPackage): Promise<void> {
+async function installCommandAndReport(appPackage: DesktopPackage): Promise<void> {
   try {
     const detail = `It is ${await installCommand(appPackage)}.`;
     await dialog.showMessageBox({ message: 'You can use the command quorate in new terminals.', detail });
@@ -52,7 +54,7 @@ async function addCommand(appPackage: DesktopPackage): Promise<void> {
  */
 function start(): void {
   denyPermissions(session.defaultSession);
-  protocol.handle(appScheme, (request) => serveAppFile(join(dist, 'renderer'), request));
+  protocol.handle(appScheme, (request) => serveAppFile(join(distFolder, 'renderer'), request));
   ipcMain.on('quorate:connect', (event) => {
     // Only Quorate's own page in the top frame may connect, since the backend controls the container engine, which
     // amounts to root access.
@@ -60,12 +62,12 @@ function start(): void {
     if (frame !== null && frame.parent === null && frame.origin === appOrigin) backend.connect(event.sender);
   });
   const appPackage = findPackageWithoutCommand(homedir());
-  const onInstallCommand = appPackage === null ? null : () => void addCommand(appPackage);
+  const onInstallCommand = appPackage === null ? null : () => void installCommandAndReport(appPackage);
   installMenu(process.platform, () => app.showAboutPanel(), onInstallCommand);
   // This handler is registered only here because macOS can send `activate` before the app is ready, when no window can
   // be opened.
-  app.on('activate', () => showWindow(''));
-  openLink(linkBeforeReady ?? findDeepLinkArgument(process.argv));
+  app.on('activate', () => showWindow(currentScreen));
+  openDeepLink(deepLinkBeforeReady ?? findDeepLinkArgument(process.argv));
 }
 
 protocol.registerSchemesAsPrivileged([
@@ -73,7 +75,7 @@ protocol.registerSchemesAsPrivileged([
 ]);
 if (!app.requestSingleInstanceLock()) app.quit();
 else {
-  // When run from a clone, this would register Electron's bare binary as the handler.
+  // An unpackaged app would register Electron's bare binary as the handler of deep links.
   if (app.isPackaged) app.setAsDefaultProtocolClient('quorate');
   app.setAboutPanelOptions({
     applicationName: 'Quorate',
@@ -81,11 +83,11 @@ else {
     copyright: 'Apache-2.0',
   });
   app.on('web-contents-created', (_event, contents) => restrictNavigation(contents));
-  app.on('second-instance', (_event, argv) => openLink(findDeepLinkArgument(argv)));
-  app.on('open-url', (event, link) => {
+  app.on('second-instance', (_event, argv) => openDeepLink(findDeepLinkArgument(argv)));
+  app.on('open-url', (event, deepLink) => {
     event.preventDefault();
-    if (app.isReady()) openLink(link);
-    else linkBeforeReady = link;
+    if (app.isReady()) openDeepLink(deepLink);
+    else deepLinkBeforeReady = deepLink;
   });
   app.on('window-all-closed', () => {
     if (process.platform !== 'darwin') app.quit();

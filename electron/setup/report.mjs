@@ -18,21 +18,22 @@ import { readFileSync } from 'node:fs';
 /**
  * Reads the report of a suite, written by `test/runner/file-report.ts` or `test/runner/page-report.ts`.
  * @param {string} path
- * @param {string | null} failure how the program of the suite failed, or null. Added as a failure if the report has
- *   none
+ * @param {string | null} programFailure how the suite's program failed, or null. It is added to a report that has no
+ *   failures
  * @returns {Report}
  */
-export function readReport(path, failure) {
+export function readReport(path, programFailure) {
   let report;
   try {
     report = JSON.parse(readFileSync(path, 'utf8'));
   } catch (error) {
     return {
       files: [],
-      outside: [{ name: failure ?? 'no report', text: `Its report cannot be read: ${error.message}` }],
+      outside: [{ name: programFailure ?? 'no report', text: `Its report cannot be read: ${error.message}` }],
     };
   }
-  if (failure !== null && report.outside.length === 0 && report.files.every(({ failed }) => failed === 0))
-    report.outside.push({ name: failure, text: 'No test failed. See the output above.' });
+  const hasNoFailures = () => report.outside.length === 0 && report.files.every(({ failed }) => failed === 0);
+  if (programFailure !== null && hasNoFailures())
+    report.outside.push({ name: programFailure, text: 'No test failed. See the output above.' });
   return report;
 }

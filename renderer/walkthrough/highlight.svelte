@@ -3,13 +3,13 @@
   import { getLab } from '../lab/lab-state.svelte.ts';
   import type { WalkthroughState } from './walkthrough-state.svelte.ts';
 
-  /** A frame around the node, database or headline that the hovered or focused words of a walkthrough refer to. */
+  /** An outline around the node, database or headline that the hovered or focused text of a walkthrough refers to. */
   interface Props {
     walkthrough: WalkthroughState;
   }
   let { walkthrough }: Props = $props();
   const lab = getLab();
-  let box = $state.raw<DOMRect | null>(null);
+  let highlightedRect = $state.raw<DOMRect | null>(null);
 
   /** Finds the element on the screen that a target currently refers to. */
   function findElement(target: PointerTarget): Element | null {
@@ -23,26 +23,31 @@
   $effect(() => {
     const target = walkthrough.pointerTarget;
     if (target === null || lab.liveView === null) {
-      box = null;
+      highlightedRect = null;
       return;
     }
-    let frame = 0;
-    const follow = () => {
-      const rect = findElement(target)?.getBoundingClientRect() ?? null;
-      const hasChanged = rect === null || rect.left !== box?.left || rect.top !== box.top || rect.width !== box.width;
-      if (hasChanged) box = rect;
-      frame = requestAnimationFrame(follow);
+    let animationFrameId = 0;
+    const trackElement = () => {
+      const currentRect = findElement(target)?.getBoundingClientRect() ?? null;
+      const hasChanged =
+        currentRect === null ||
+        currentRect.left !== highlightedRect?.left ||
+        currentRect.top !== highlightedRect.top ||
+        currentRect.width !== highlightedRect.width;
+      if (hasChanged) highlightedRect = currentRect;
+      animationFrameId = requestAnimationFrame(trackElement);
     };
-    frame = requestAnimationFrame(follow);
-    return () => cancelAnimationFrame(frame);
+    animationFrameId = requestAnimationFrame(trackElement);
+    return () => cancelAnimationFrame(animationFrameId);
   });
 </script>
 
-{#if box !== null}
+{#if highlightedRect !== null}
   <div
     class="highlight"
     aria-hidden="true"
-    style="left:{box.left - 4}px;top:{box.top - 4}px;width:{box.width + 8}px;height:{box.height + 8}px"
+    style="left:{highlightedRect.left - 4}px;top:{highlightedRect.top - 4}px;width:{highlightedRect.width +
+      8}px;height:{highlightedRect.height + 8}px"
   ></div>
 {/if}
 

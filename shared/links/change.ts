@@ -5,63 +5,65 @@ import { isFaultFree, isWholeCut, listNetworkLinks, withNetworkLinks } from './r
 import { omitKeys } from '../omit-keys.ts';
 
 /**
- * Returns the link faults that result from applying `requested` to `before`.
+ * Returns the link faults that result from applying the requested links to the current faults.
  * - A fault replaces an earlier fault of the same direction, network and port. However, a timed fault does not replace
  *   a permanent one: both are listed.
  * - A requested link without delay, loss or rate limit removes the faults on its port, or on all ports if it names
  *   none.
  */
-export function applyLinkFaults(before: readonly LabLink[], requested: readonly LabLink[]): LabLink[] {
-  const keyOf = ({ network, from, to }: LabLink) => JSON.stringify([network, from, to]);
+export function applyLinkFaults(currentFaults: readonly LabLink[], requestedLinks: readonly LabLink[]): LabLink[] {
+  const getDirectionKey = ({ network, from, to }: LabLink) => JSON.stringify([network, from, to]);
   const faultsByDirection = new Map<string, readonly LabLink[]>();
-  for (const link of before) faultsByDirection.set(keyOf(link), [...(faultsByDirection.get(keyOf(link)) ?? []), link]);
-  for (const link of requested) {
-    const remainingFaults = (faultsByDirection.get(keyOf(link)) ?? []).filter(
+  for (const link of currentFaults)
+    faultsByDirection.set(getDirectionKey(link), [...(faultsByDirection.get(getDirectionKey(link)) ?? []), link]);
+  for (const link of requestedLinks) {
+    const remainingFaults = (faultsByDirection.get(getDirectionKey(link)) ?? []).filter(
       (earlierFault) => !replaces(link, earlierFault),
     );
-    faultsByDirection.set(keyOf(link), isFaultFree(link) ? remainingFaults : [...remainingFaults, link]);
+    faultsByDirection.set(getDirectionKey(link), isFaultFree(link) ? remainingFaults : [...remainingFaults, link]);
   }
   return [...faultsByDirection.values()].flat();
 }
 
-/**
- * Whether a requested link replaces an earlier fault of the same direction and network. A fault with an expiry time
- * (`until`) is timed, and replaces only other timed faults.
- */
+/** Whether a requested link replaces an earlier fault of the same direction and network. */
 function replaces(link: LabLink, earlierFault: LabLink): boolean {
   if (isFaultFree(link)) return link.port === undefined || link.port === earlierFault.port;
-  return link.port === earlierFault.port && (link.until === undefined || earlierFault.until !== undefined);
+  return link.port === earlierFault.port && (!isTimed(link) || isTimed(earlierFault));
+}
+
+function isTimed({ until }: LabLink): boolean {
+  return until !== undefined;
 }
 
 /**
- * Returns the link faults after a partition, which consists of `cuts`. In the networks of these cuts, the earlier cuts
- * of all ports (`isWholeCut`) are removed, so that the lab is split only as requested. A timed partition removes only
- * timed cuts.
+ * Returns the link faults after a partition, which consists of `cuts`. In the networks of these cuts, earlier cuts are
+ * removed, so that the lab is split only as requested. Cuts of a single port stay. A timed partition removes only timed
+ * cuts.
  */
-export function applyPartition(before: readonly LabLink[], cuts: readonly LabLink[]): LabLink[] {
-  const networks = new Set(cuts.map(({ network }) => network));
-  const isPermanent = cuts.every(({ until }) => until === undefined);
+export function applyPartition(currentFaults: readonly LabLink[], cuts: readonly LabLink[]): LabLink[] {
+  const partitionedNetworks = new Set(cuts.map(({ network }) => network));
+  const isPermanent = !cuts.some(isTimed);
   const isReplaced = (earlierFault: LabLink) =>
-    isWholeCut(earlierFault) && networks.has(earlierFault.network) && (isPermanent || earlierFault.until !== undefined);
+    isWholeCut(earlierFault) && partitionedNetworks.has(earlierFault.network) && (isPermanent || isTimed(earlierFault));
   return applyLinkFaults(
-    before.filter((earlierFault) => !isReplaced(earlierFault)),
+    currentFaults.filter((earlierFault) => !isReplaced(earlierFault)),
     cuts,
   );
 }
 
 /** Returns the faults with all timed ones made permanent. */
-export const makeFaultsPermanent = (before: readonly LabLink[]): LabLink[] =>
-  before.map((link) => omitKeys(link, 'until'));
+export const makeFaultsPermanent = (currentFaults: readonly LabLink[]): LabLink[] =>
+  currentFaults.map((link) => omitKeys(link, 'until'));
 
 /** Sorts faults and their keys, so that equal lists have equal JSON. */
 export const normaliseLinks = (links: readonly LabLink[]): LabLink[] =>
   links
-    .map(({ from, to, delayMs, loss, network, ...optional }) => ({
+    .map(({ from, to, delayMs, loss, network, ...optionalFields }) => ({
       from,
       to,
       delayMs,
       loss,
-      ...Object.fromEntries(Object.entries(optional).toSorted(([a], [b]) => compareNames(a, b))),
+      ...Object.fromEntries(Object.entries(optionalFields).toSorted(([a], [b]) => compareNames(a, b))),
       network,
     }))
     .toSorted(

@@ -1,6 +1,9 @@
 import * as v from 'valibot';
 
-/** Number of nodes in a lab. Most recipes allow `usual`, and none more than `max`. */
+/**
+ * The limits on the number of nodes in a lab. `usual` is the maximum of most recipes, and no recipe allows more than
+ * `max`.
+ */
 export const nodeLimits = { min: 1, usual: 9, max: 50 } as const;
 
 /** Returns the minimum and maximum number of nodes in a lab of a recipe. */
@@ -67,7 +70,7 @@ export interface LabRequest {
   readonly name: string;
   /** E.g. `ovn-raft`. */
   readonly recipe: string;
-  /** If the recipe is a folder: the SHA-256 of the version that the lab has. */
+  /** Only for a recipe folder: the SHA-256 of the version that the lab uses. */
   readonly recipeVersion?: string;
   /** Number of nodes at the deploy. */
   readonly nodes: number;
@@ -75,21 +78,22 @@ export interface LabRequest {
   readonly memoryMiB: number;
   /** The settings of the recipe. */
   readonly settings: Readonly<Record<string, Setting>>;
-  /** Where it runs, e.g. `podman`. Missing if nothing was chosen. */
+  /** The engine target, e.g. `podman`. Missing if none was chosen. */
   readonly on?: string;
-  /** On an Incus cluster: its nodes are virtual machines instead of containers. */
+  /** Set if the nodes on an Incus cluster are virtual machines instead of containers. */
   readonly vm?: true;
-  /** Actions to run once the lab is healthy. The nodes store which of them have run. */
+  /** The follow-ups: actions to run once the lab is healthy. The nodes record which of them have run. */
   readonly then?: readonly NextAction[];
 }
 
 /** Whether an engine target has both containers and virtual machines, so that `vm` chooses between them. */
-export const offersBothKinds = (on: string | undefined): boolean => on?.startsWith('incus:') === true;
+export const offersBothKinds = (engineTarget: string | undefined): boolean =>
+  engineTarget?.startsWith('incus:') === true;
 
 /** Whether the nodes are virtual machines, each with a kernel of its own. */
 export const usesVirtualMachines = ({ on, vm }: Pick<LabRequest, 'on' | 'vm'>): boolean => on === 'vm' || vm === true;
 
-/** An action with its node and all its settings. */
+/** An action as a lab file lists it under `then`, with its node and all its settings. */
 export interface NextAction {
   /** The action, e.g. `max-voters`. */
   readonly do: string;
@@ -99,7 +103,7 @@ export interface NextAction {
   readonly with: Readonly<Record<string, Setting>>;
 }
 
-/** See `FollowUp.state`. */
+/** The values of {@link FollowUp.state}. */
 export const followUpStates = ['todo', 'begun', 'done', 'left', 'unknown'] as const;
 export type FollowUpState = (typeof followUpStates)[number];
 
@@ -108,8 +112,10 @@ export interface FollowUp extends NextAction {
   /** The action's title, e.g. `Set cluster.max_voters`. */
   readonly title: string;
   /**
-   * `begun`: it was interrupted. `left`: the user has skipped it. `unknown`: the lab is complete, but its nodes have no
-   * record of the action.
+   * Besides `todo` and `done`:
+   * - `begun`: the action was interrupted.
+   * - `left`: the user has skipped it.
+   * - `unknown`: the lab is complete, but its nodes have no record of the action.
    */
   readonly state: FollowUpState;
 }
@@ -141,7 +147,7 @@ export const settingsInput = v.pipe(
 export const requestInput = v.strictObject({
   /** A name, or the absolute path of a folder. */
   recipe: v.string(),
-  /** A specific version of a recipe folder, even one that was not added. */
+  /** A specific version of a recipe folder. The folder need not have been added with `quorate recipe add`. */
   recipeVersion: v.optional(v.string()),
   name: v.optional(v.string()),
   nodes: v.optional(v.union([v.number(), v.string()])),

@@ -19,22 +19,23 @@ import type { DiskSpec } from './disk.ts';
 import type { ProductVersions } from './versions.ts';
 
 /**
- * Everything that Quorate knows about one product: how to deploy, change, observe and test a lab of it. Plans are data:
- * the same list of steps is run, shown before it runs, tested without an engine, and exported as a script. A plan
- * leaves out what the lab already has, so the plan of a deploy also finishes an incomplete lab. `define-recipe.ts`
+ * Everything that Quorate knows about one kind of lab: how to deploy, change, observe and test it. `define-recipe.ts`
  * creates a recipe.
+ * The plans that a recipe returns are data: the same list of steps is run, shown before it runs, tested without an
+ * engine, and exported as a script. A plan leaves out what the lab already has, so the plan of a deploy also finishes
+ * an incomplete lab.
  */
 export interface Recipe {
   /** The description that the Home screen, the command line and lab files show. */
   readonly info: RecipeInfo;
   /**
-   * Only for a recipe folder: the hash of its files. The image of a version is only built when a lab needs it, and that
-   * lab keeps using the image.
+   * Only for a recipe folder: the hash of its files. Each version has its own image, which is built when a lab first
+   * needs it. A lab stays on the version with which it was deployed.
    */
   readonly version?: string;
   /** The name of the node image. For a built-in recipe, this is a folder in `resources/images/`. */
   readonly image: string;
-  /** Folders of the images of nodes that are not members, e.g. a load balancer. */
+  /** Folders of the images of auxiliary nodes, e.g. a load balancer. */
   readonly otherImages?: readonly string[];
   /**
    * Present if the containers of nodes can be replaced by those of the product's next version. The nodes' data must be
@@ -68,13 +69,13 @@ export interface Recipe {
    */
   readonly troubles?: RecipeTroubles;
   /**
-   * Returns the comparer with which the guard checks the replicas of a database without a quorum. If it is missing,
+   * Returns the comparer with which the guard checks the replicas of a primary/standby database. Without this method,
    * every change of a primary needs `force`.
    */
   createComparer?(lab: LabContext): ReplicaComparer;
   /** How `quorate data` saves and loads the database. If this is missing, both are refused. */
   readonly data?: RecipeData;
-  /** Present if a lab can start on an older version, and be upgraded. */
+  /** Present if a lab can start on an older version of the product, and be upgraded. */
   readonly versions?: ProductVersions;
   /** Where the servers store their data. If this is missing, all disk faults are refused. */
   readonly disk?: DiskSpec;
@@ -94,17 +95,17 @@ export interface Recipe {
   /** The files that a lab was deployed with, for recipes with `info.documents`. Empty if this lab has none. */
   listDocuments?(lab: Pick<LabContext, 'request' | 'subnets' | 'found'>): readonly LabDocument[];
   /**
-   * Returns a command that waits in a node until all commands that a killed backend left there have exited. It prints
-   * the commands that are still running, and fails if they take too long. Needed if such leftover commands could
+   * Returns a command that waits in a node until all commands that a killed Quorate process left there have exited.
+   * While it waits, it prints the remaining commands, and it fails if they take too long. Needed if such commands could
    * disturb the next plan.
    */
   waitUntilIdle?(node: string): NodeCommand;
   /**
-   * For databases whose replicas are promoted manually: returns the ids of the databases in which this node accepts
-   * writes as soon as it starts, whatever the other nodes do.
-   * @param file reads a file of the node; null if there is none
+   * For databases whose replicas are promoted manually: returns the ids of the databases in which a node accepts writes
+   * as soon as it starts, whatever the other nodes do.
+   * @param readFile reads a file of that node, or returns null if the file does not exist
    */
-  startsActive?(file: (path: string) => Promise<string | null>): Promise<readonly string[]>;
+  startsActive?(readFile: (path: string) => Promise<string | null>): Promise<readonly string[]>;
   /**
    * True if nodes respond as soon as they run, even without a cluster. A node that does not respond is then busy or
    * broken.
@@ -160,8 +161,8 @@ export interface RecipeAction {
    */
   caution?(request: ActionRequest): string | null;
   /**
-   * Lists the nodes that the action deletes at its end. If the action is interrupted after its checks, `quorate finish`
-   * plans it again. The new plan gets the list of the first attempt as `ActionRequest.gaveUp`.
+   * Lists the nodes that the action deletes at its end. If the action is interrupted, `quorate finish` plans it again,
+   * and passes this list from the first attempt in the request.
    */
   listDeletedNodes?(request: ActionRequest): readonly string[];
 }
@@ -191,7 +192,7 @@ export function nodeAction(action: NodeAction): RecipeAction {
   };
 }
 
-/** Returns these actions with {@link RecipeAction.needs} set to a database. */
+/** Returns these actions, each marked as requiring the database. */
 export const requiringDatabase = (database: string, actions: readonly RecipeAction[]): readonly RecipeAction[] =>
   actions.map((action) => ({ ...action, needs: database }));
 
@@ -200,10 +201,10 @@ export interface CanarySpec {
   /** Id in `info.databases` of the database that is written to. Its leader is the drill's target `leader`. */
   readonly database: string;
   /** Creates the test client for a node. */
-  client(from: ClientNode): TestClient;
+  client(clientNode: ClientNode): TestClient;
   /**
-   * Multiplies the delay of slow links when the client's timeouts and write rate are computed. For a database whose
-   * writes need many round trips. Default 1.
+   * A factor for the delay of slow links when the client's timeouts and write rate are computed. Set it for a database
+   * whose writes need many round trips. Default 1.
    */
   readonly linkWeight?: number;
   /** The user traffic, e.g. through OVN gateways, that drills measure in addition to the database writes. */
@@ -217,16 +218,19 @@ export interface CanarySpec {
   killServer(node: string): NodeCommand;
   /** Starts the killed server, and returns when it responds. Not needed if a supervisor starts it. */
   startServer?(node: string): NodeCommand;
-  /** Returns the node that the promotion chooses, which the guard then checks, or null if it promotes none. */
+  /**
+   * Returns the node that the promotion after the fault would choose, so that the guard can check it. Null if it would
+   * promote none.
+   */
   chooseCandidate?(drill: DrillRequest): string | null;
   /** The commands that an administrator types after the fault, in order, if the product has no automatic failover. */
   promote?(drill: DrillRequest): readonly NodeCommand[];
   /**
    * The commands that an administrator types when the broken node is back and still acts as the primary.
-   * @param typed the commands returned by `promote` that were run. They show which databases were promoted. In a
-   *   database that was not promoted, the broken node still has the only active replica
+   * @param executedPromoteCommands these show which databases were promoted. In any other database, the broken node
+   *   still has the only active replica
    */
-  rejoin?(drill: DrillRequest, typed: readonly NodeCommand[]): readonly NodeCommand[];
+  rejoin?(drill: DrillRequest, executedPromoteCommands: readonly NodeCommand[]): readonly NodeCommand[];
   /**
    * Returns the current values of those settings that can change after the deploy, as observed in the database. The
    * report of an experiment lists them.
@@ -241,13 +245,13 @@ export interface ManualFailover {
   /** Id of the action that promotes its node. */
   readonly promoteActionId: string;
   /**
-   * Returns the action that makes `node` follow `survivor`.
-   * @param leads whether `node` currently accepts writes, as `survivor` does
+   * Returns the action that makes `node` follow `survivor`, the primary whose data is kept.
+   * @param acceptsWrites whether `node` currently is a primary too
    */
   chooseFollowAction(
     node: string,
     survivor: string,
-    leads: boolean,
+    acceptsWrites: boolean,
   ): { readonly action: string; readonly node: string; readonly settings?: ActionRequest['settings'] };
   /**
    * Ids of the actions that overwrite replicas, but have no `force` setting. Data that all replicas have is safe from
@@ -260,8 +264,8 @@ export interface ManualFailover {
    */
   readonly digest?: ReplicaDigester;
   /**
-   * Returns the commands that make an old primary read-only (`hold`), and those that undo this (`release`). The action
-   * from `chooseFollowAction` and the commands of `CanarySpec.rejoin` still work on such a read-only node.
+   * Returns the commands that make an old primary read-only, and those that undo this. The node can still be made to
+   * follow another primary while it is read-only.
    */
   readonly holdWrites?: (node: string) => {
     readonly hold: readonly NodeCommand[];

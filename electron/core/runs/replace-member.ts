@@ -33,32 +33,35 @@ const parseNodeNumber = (node: string) => Number(/^node-([1-9]\d*)$/.exec(node)?
  */
 export async function planReplace(
   deps: RunsDeps,
-  plans: RunPlanner,
+  planner: RunPlanner,
   lab: string,
-  leaving: RemovalRequest,
+  removalRequest: RemovalRequest,
 ): Promise<RunPlan> {
-  const { node } = leaving;
+  const { node } = removalRequest;
   const title = formatReplaceTitle(lab, node);
   const { recipe, ...labState } = await readLabForJoin(deps, lab);
   const { found, view } = labState;
-  const names = found.nodes.map((one) => one.node);
+  const containerNodeNames = found.nodes.map((container) => container.node);
   const hasContainerOrIsMember =
-    names.includes(node) || (view !== null && listMembersWithoutContainer(found, view).includes(node));
+    containerNodeNames.includes(node) || (view !== null && listMembersWithoutContainer(found, view).includes(node));
   const interruptedChange = await deps.openChanges?.findApplicable(lab, () => Promise.resolve(found));
-  const isResumed = interruptedChange?.title === title;
+  const isResumingReplacement = interruptedChange?.title === title;
   const highestNumber = Math.max(
     readLabRequest(lab, found).nodes,
-    ...names.map(parseNodeNumber).filter(Number.isFinite),
+    ...containerNodeNames.map(parseNodeNumber).filter(Number.isFinite),
   );
-  // A lost node that the cluster has forgotten is recognised by its number. An invalid name gives NaN, and so false.
+  // A node without a container that the cluster no longer lists may still have belonged to the lab, if its number is in
+  // range. An invalid name gives NaN, and so false.
   const hasPlausibleNumber = parseNodeNumber(node) <= highestNumber;
-  if (!hasContainerOrIsMember && !isResumed && !hasPlausibleNumber) throw unknownNode(lab, node, found.nodes);
+  if (!hasContainerOrIsMember && !isResumingReplacement && !hasPlausibleNumber)
+    throw unknownNode(lab, node, found.nodes);
   refuseAnyCut(lab, found, 'A node cannot be replaced');
-  if (!hasContainerOrIsMember) return planJoin(deps, plans, lab, node, { isSettling: false });
+  if (!hasContainerOrIsMember) return planJoin(deps, planner, lab, node, { isSettling: false });
   // Creating the new node needs the same approval as a deploy, so check that before anything is removed.
-  await refuseUnapprovedSteps(deps.recipes, recipe.deploy({ ...labState, ...emptyLab }), () => Promise.resolve(found));
-  const oldContainerId = found.nodes.find((one) => one.node === node)?.id;
-  const removal = await plans.removeMember(lab, { ...leaving, isReplaced: true });
+  const freshDeploySteps = recipe.deploy({ ...labState, ...emptyLab });
+  await refuseUnapprovedSteps(deps.recipes, freshDeploySteps, () => Promise.resolve(found));
+  const oldContainerId = found.nodes.find((container) => container.node === node)?.id;
+  const removalPlan = await planner.removeMember(lab, { ...removalRequest, isReplaced: true });
   // Puts the join's checks and image build before the removal's steps, and retains the disk before the container is
   // removed.
   const withJoinChecks = async (currentLab: LabWithRecipe, removalSteps: readonly Step[]): Promise<readonly Step[]> => {
@@ -72,12 +75,12 @@ export async function planReplace(
     return [...joinChecks, ...removalRetainingDisk];
   };
   return {
-    ...removal,
+    ...removalPlan,
     title,
-    steps: await withJoinChecks({ recipe, ...labState }, removal.steps),
-    replan: async (failed) =>
-      withJoinChecks(await readLabForJoin(deps, lab), (await removal.replan(failed)) ?? removal.steps),
-    // What `quorate finish` needs if this run is interrupted.
+    steps: await withJoinChecks({ recipe, ...labState }, removalPlan.steps),
+    replan: async (failure) =>
+      withJoinChecks(await readLabForJoin(deps, lab), (await removalPlan.replan(failure)) ?? removalPlan.steps),
+    // The record of the open change, from which `quorate finish` continues if this run is interrupted.
     open: {
       title,
       containers: listContainerIds(found, [node]),
@@ -86,8 +89,8 @@ export async function planReplace(
     getFailureAdvice: () => getReplacementAdvice(deps, lab, node),
     // After the removal, the run continues with the join.
     planNext: () => {
-      removal.closeTerminals();
-      return planJoin(deps, plans, lab, node, { isSettling: true });
+      removalPlan.closeTerminals();
+      return planJoin(deps, planner, lab, node, { isSettling: true });
     },
   };
 }
@@ -98,29 +101,29 @@ export async function planReplace(
  */
 export async function planRestOfReplace(
   deps: RunsDeps,
-  plans: RunPlanner,
+  planner: RunPlanner,
   lab: string,
   node: string,
 ): Promise<RunPlan | null> {
-  const newNode = (await deps.labs.find(lab)).nodes.find((one) => one.node === node);
-  if (newNode === undefined) return planReplace(deps, plans, lab, { node, force: false });
-  if (newNode.state !== 'running' && newNode.state !== 'created') return null;
+  const newContainer = (await deps.labs.find(lab)).nodes.find((container) => container.node === node);
+  if (newContainer === undefined) return planReplace(deps, planner, lab, { node, force: false });
+  if (newContainer.state !== 'running' && newContainer.state !== 'created') return null;
   await waitForNodesToRespond(deps.labs, lab, (await readLab(deps, lab)).recipe);
-  return planJoin(deps, plans, lab, node, { isSettling: true });
+  return planJoin(deps, planner, lab, node, { isSettling: true });
 }
 
 /**
  * Plans the join of the new node, under the title of the replacement.
- * @param isSettling whether the old node has just left, so that the cluster may first need time to recover
+ * @param hasOldNodeJustLeft if true, the cluster may first need time to recover
  */
 async function planJoin(
   deps: RunsDeps,
-  plans: RunPlanner,
+  planner: RunPlanner,
   lab: string,
   node: string,
   { isSettling }: { readonly isSettling: boolean },
 ): Promise<RunPlan> {
-  const plan = await plans.addMember(lab, node, isSettling);
+  const plan = await planner.addMember(lab, node, isSettling);
   return {
     ...plan,
     title: formatReplaceTitle(lab, node),
@@ -130,18 +133,18 @@ async function planJoin(
 
 /**
  * Predicts the lab's state after the removal, as the new node will find it. The old node's replicas stay in the view,
- * since the removal plan ensures that each database has a quorum or a primary afterwards. The exception is a database
- * with a split brain: the removal ends the node's side of the split, so its replica is dropped.
+ * so that a database keeps its quorum or its primary, as the removal plan ensures. The exception is a database with a
+ * split brain: the removal ends the node's side of the split, so its replica is dropped.
  */
 function predictAfterRemoval(lab: LabWithRecipe, node: string): LabWithRecipe {
   const { found, view } = lab;
   const resolveSplit = (database: DatabaseView): DatabaseView =>
     getTally(database).state === 'split'
-      ? { ...database, replicas: database.replicas.filter((one) => one.node !== node) }
+      ? { ...database, replicas: database.replicas.filter((replica) => replica.node !== node) }
       : database;
   return {
     ...lab,
-    found: { ...found, nodes: found.nodes.filter((one) => one.node !== node) },
+    found: { ...found, nodes: found.nodes.filter((container) => container.node !== node) },
     view: view && {
       ...view,
       members: view.members.filter((member) => (member.node ?? member.name) !== node),

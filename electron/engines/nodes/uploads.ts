@@ -7,11 +7,11 @@ import { InboundCopy } from './inbound-copy.ts';
 import { requireRunningNode } from './running-node.ts';
 import { FolderUpload } from './upload.ts';
 
-/**
- * Timeouts. `check`: checking which names exist. `part`: the page sending the next part, and the node reading it.
- * `end`: moving the files to their destination.
- */
-const timeoutsMs = { check: 15_000, part: 60_000, end: 600_000 } as const;
+const nameCheckTimeoutMs = 15_000;
+/** The time for the user interface to send the next part, and for the node to read it. */
+const partTimeoutMs = 60_000;
+/** The time for moving the files to their destination. */
+const completionTimeoutMs = 600_000;
 
 /**
  * A shell script that takes a folder and names, and prints the indexes of the names that exist in the folder. It exits
@@ -26,9 +26,9 @@ for name; do
 done`;
 
 /**
- * Tracks the uploads from the user interface into nodes. The page calls `findExistingNames` to learn what it would
- * replace, then `start`, `write` for each part, and `end`. An upload whose page has gone away times out, and changes
- * nothing.
+ * Tracks the uploads from the user interface into nodes. The user interface calls `findExistingNames` to learn what it
+ * would replace, then `start`, `write` for each part, and `end`. An upload that is abandoned, e.g. by closing the
+ * window, times out and changes nothing.
  */
 export class Uploads {
   readonly #activeUploads = new Map<
@@ -45,8 +45,9 @@ export class Uploads {
   async findExistingNames({ lab, node, folder, names }: UploadTarget, signal: AbortSignal): Promise<readonly string[]> {
     const { id } = await requireRunningNode(this.engine, lab, node);
     const argv = ['sh', '-c', findExistingScript, 'sh', folder, ...names];
-    const { exitCode, stdout, stderr } = await this.engine.exec(id, argv, { timeout: timeoutsMs.check, signal });
-    if (exitCode === 3) throw new LabError('input/invalid', `${node} has no folder ${folder}.`, { field: 'folder' });
+    const { exitCode, stdout, stderr } = await this.engine.exec(id, argv, { timeout: nameCheckTimeoutMs, signal });
+    const isFolderMissing = exitCode === 3;
+    if (isFolderMissing) throw new LabError('input/invalid', `${node} has no folder ${folder}.`, { field: 'folder' });
     if (exitCode !== 0)
       throw new LabError('command/failed', `${folder} cannot be read on ${node}.`, { detail: stderr });
     const existingIndexes = new Set(stdout.split('\n'));
@@ -54,9 +55,9 @@ export class Uploads {
   }
 
   /** Starts an upload. @returns the id for the other calls @throws LabError 'input/unknown' | 'node/not-running' */
-  async start({ lab, node, folder, names, replace }: UploadStart): Promise<string> {
+  async start({ lab, node, folder, names, replace: namesToReplace }: UploadStart): Promise<string> {
     const runningNode = await requireRunningNode(this.engine, lab, node);
-    const namesThatMustNotExist = names.filter((name) => !replace.includes(name));
+    const namesThatMustNotExist = names.filter((name) => !namesToReplace.includes(name));
     // The trailing dot makes the copy fail if the folder is gone, instead of creating it.
     const copy = await InboundCopy.start(
       { engine: this.engine, node: runningNode },
@@ -64,18 +65,18 @@ export class Uploads {
     );
     const id = randomUUID();
     this.#activeUploads.set(id, { upload: new FolderUpload(copy), node });
-    this.#resetTimeout(id, timeoutsMs.part);
+    this.#resetTimeout(id, partTimeoutMs);
     return id;
   }
 
   /** Forwards one part of an upload. @throws LabError, which cancels the upload */
   async write({ id, ...part }: UploadPart): Promise<void> {
-    await this.#runWithTimeout(id, timeoutsMs.part, (upload) => upload.write(part));
+    await this.#runWithTimeout(id, partTimeoutMs, (upload) => upload.write(part));
   }
 
   /** Completes an upload. @throws LabError */
   async end(id: string): Promise<void> {
-    await this.#runWithTimeout(id, timeoutsMs.end, (upload) => upload.end());
+    await this.#runWithTimeout(id, completionTimeoutMs, (upload) => upload.end());
     clearTimeout(this.#activeUploads.get(id)?.timer);
     this.#activeUploads.delete(id);
   }
@@ -101,7 +102,7 @@ export class Uploads {
 
   /**
    * Runs one step of an upload, and cancels the upload if the step fails or times out. The timer keeps running
-   * afterwards.
+   * afterwards, so the upload is also cancelled if no further step comes.
    */
   async #runWithTimeout(id: string, timeoutMs: number, work: (upload: FolderUpload) => Promise<void>): Promise<void> {
     const entry = this.#activeUploads.get(id);

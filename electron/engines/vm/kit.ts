@@ -17,32 +17,32 @@ const timeoutMs = 600_000;
  * @throws LabError 'engine/refused' with the output of the build script
  */
 export async function ensureKit(folders: VmFolders, signal: AbortSignal): Promise<string> {
-  const kit = getKitFolder(folders);
-  if (await fileExists(kit)) return kit;
+  const kitFolder = getKitFolder(folders);
+  if (await fileExists(kitFolder)) return kitFolder;
   await mkdir(folders.cache, { recursive: true });
   // Copy the sources out first: they can be inside the packaged app's archive, which only this process can read.
-  const sources = await makeProcessFolder(folders.cache, 'sources-', (leftover) =>
-    rm(leftover, { recursive: true, force: true }),
+  const copiedSourcesFolder = await makeProcessFolder(folders.cache, 'sources-', (staleFolder) =>
+    rm(staleFolder, { recursive: true, force: true }),
   );
   try {
     for (const name of await readdir(kitSources))
-      await writeFile(join(sources, name), await readFile(join(kitSources, name)));
-    const child = spawn('sh', [join(sources, 'kit.sh'), kit], {
+      await writeFile(join(copiedSourcesFolder, name), await readFile(join(kitSources, name)));
+    const child = spawn('sh', [join(copiedSourcesFolder, 'kit.sh'), kitFolder], {
       stdio: ['ignore', 'pipe', 'pipe'],
       signal,
       timeout: timeoutMs,
     });
     const exited = new Promise<number | null>((resolve, reject) => child.once('error', reject).once('close', resolve));
-    const [code, ...output] = await Promise.all([exited, text(child.stdout), text(child.stderr)]);
-    if (code === 0) return kit;
+    const [exitCode, ...outputs] = await Promise.all([exited, text(child.stdout), text(child.stderr)]);
+    if (exitCode === 0) return kitFolder;
     throw new LabError('engine/refused', 'The kernel for virtual machines could not be prepared.', {
-      detail: output.join('').trim(),
+      detail: outputs.join('').trim(),
       fix: 'It comes from the package lists of this system. To update them: `sudo apt-get update`',
     });
   } catch (error) {
     if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
     throw error;
   } finally {
-    await rm(sources, { recursive: true, force: true });
+    await rm(copiedSourcesFolder, { recursive: true, force: true });
   }
 }

@@ -7,8 +7,8 @@ export interface OwnerVersion {
   /** A hash that is equal for all copies of one build. Empty for an owner of Quorate 0.1.0. */
   readonly build: string;
   /**
-   * When the program file was installed. For a file inside the desktop app's archive, Electron has no such time, and
-   * gives the time at which the app was started.
+   * When the program file was installed. For a file inside the desktop app's archive, Electron instead gives the time
+   * at which the current process started.
    */
   readonly builtAt: number;
 }

@@ -44,14 +44,14 @@ export class TrialStage {
    * @param mustFinish if true, a cancellation waits until the steps have finished
    * @throws LabError
    */
-  async run(steps: readonly Step[], { whole = false } = {}): Promise<void> {
+  async run(steps: readonly Step[], { whole: mustFinish = false } = {}): Promise<void> {
     if (steps.length === 0) return;
     const uniqueSteps = steps.map((step) => {
       const id = this.#usedStepIds.has(step.id) ? `${this.#usedStepIds.size + 1}:${step.id}` : step.id;
       this.#usedStepIds.add(id);
       return { ...step, id };
     });
-    const defersCancellation = whole || this.#isUncancellable;
+    const defersCancellation = mustFinish || this.#isUncancellable;
     await (defersCancellation ? this.conductor.finish(uniqueSteps) : this.conductor.run(uniqueSteps));
   }
 

@@ -7,8 +7,8 @@ import { YamlText } from '../../lib/files/yaml-text.ts';
 export type PreseedKey = 'bootstrapPreseed' | 'joinPreseed';
 
 /**
- * A parsed preseed (the YAML input of `lxd init --preseed`) that a user has written. It gives the checks access to its
- * values, and collects their validation errors with line and column.
+ * A parsed preseed (the YAML input of `lxd init --preseed`) that a user has written. Validation code reads its values,
+ * and records errors in it with their line and column.
  */
 export class PreseedText {
   readonly errors: WireError[] = [];
@@ -16,15 +16,15 @@ export class PreseedText {
 
   constructor(
     private readonly text: string,
-    private readonly key: PreseedKey,
+    private readonly settingKey: PreseedKey,
   ) {
     // LXD accepts a multi-line certificate that is not indented, as in its documentation, but the YAML parser does not.
     // Shorten the certificate to one line, and keep the line numbers by adding empty lines.
-    const parseable = text.replaceAll(
+    const parseableText = text.replaceAll(
       /"\s*(-----BEGIN|\$CERTIFICATE)[^"]*"/g,
       (quoted, start: string) => `"${start}"${'\n'.repeat(quoted.split('\n').length - 1)}`,
     );
-    this.yaml = new YamlText(parseable);
+    this.yaml = new YamlText(parseableText);
   }
 
   /** Returns the scalar at this path as text, or an empty string if it is missing, empty or `null`. */
@@ -40,13 +40,13 @@ export class PreseedText {
    */
   refuse(location: readonly (string | number)[] | WireError['at'], message: string, fix?: string): void {
     const isPosition = location !== undefined && 'line' in location;
-    const at = isPosition ? location : this.yaml.getPosition(this.#nearest(location ?? []));
-    this.errors.push(createValidationError(at, `settings.${this.key}`, message, fix));
+    const position = isPosition ? location : this.yaml.getPosition(this.#findNearestNode(location ?? []));
+    this.errors.push(createValidationError(position, `settings.${this.settingKey}`, message, fix));
   }
 
   /** Returns the indexes of the items in a top-level list, e.g. `storage_pools`. */
-  listIndexes(key: string): readonly number[] {
-    const list = this.yaml.find([key]);
+  listIndexes(listKey: string): readonly number[] {
+    const list = this.yaml.find([listKey]);
     return isSeq(list) ? list.items.map((_item, index) => index) : [];
   }
 
@@ -63,8 +63,8 @@ export class PreseedText {
   }
 
   /** Returns the YAML node at this path, or its nearest existing ancestor. */
-  #nearest(path: readonly (string | number)[]): unknown {
+  #findNearestNode(path: readonly (string | number)[]): unknown {
     const yamlNode = path.length === 0 ? this.yaml.map : this.yaml.find(path);
-    return yamlNode ?? (path.length === 0 ? null : this.#nearest(path.slice(0, -1)));
+    return yamlNode ?? (path.length === 0 ? null : this.#findNearestNode(path.slice(0, -1)));
   }
 }

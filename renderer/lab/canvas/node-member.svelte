@@ -4,22 +4,22 @@
   import NodeField from './node-field.svelte';
 
   /**
-   * The field on a node's card with the status that the product reports. The product can call a member offline although
-   * the member responds, and the field then shows both facts.
+   * The field on a node's card with the member status that the product reports. The product can call a member offline
+   * although the member responds. The field then also says that it responds: after the status or, if there is no room,
+   * in place of the field's name.
    */
   interface Props {
     member: CardMember;
-    /** Whether there is room for the whole text. */
-    whole: boolean;
+    hasRoomForFullText: boolean;
   }
-  let { member, whole }: Props = $props();
+  let { member, hasRoomForFullText }: Props = $props();
   const words = labWords.node;
 </script>
 
 <NodeField
   of="member"
   tone={member.isBad ? 'warn' : 'plain'}
-  name={member.respondsAnyway && !whole ? words.answers : words.member}
-  word={member.respondsAnyway && whole ? `${member.status}, ${words.answers}` : member.status}
+  name={member.respondsAnyway && !hasRoomForFullText ? words.answers : words.member}
+  word={member.respondsAnyway && hasRoomForFullText ? `${member.status}, ${words.answers}` : member.status}
   title={member.label}
 />

@@ -150,7 +150,7 @@
       {#if typeof planOrError !== 'string'}<Preview
           command={formatPartitionCommand(view.name, partition, scope)}
           input={buildPartitionCallInput(view.name, partition, scope)}
-          failure={failure.error?.message}
+          submitErrorMessage={failure.error?.message}
         />{/if}
     </div>
   </div>

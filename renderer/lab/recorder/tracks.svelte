@@ -22,41 +22,40 @@
    */
   interface Props {
     /** The visible period, which converts between times and positions. */
-    view: RecorderWindow;
+    timeWindow: RecorderWindow;
     lanes: readonly RecorderLane[];
     /** The lanes of Keep writing, one for each side of a partition. */
-    writes: readonly Writes[];
+    writeLanes: readonly Writes[];
     /** The drill that is shown, whose writes and pings get their own lanes, or null. */
     drill: DrillView | null;
     marks: readonly RecorderMark[];
-    /** The events at the cursor. */
-    under: readonly LabEvent[];
-    /** The time of the first event, or null if there is none. */
-    start: number | null;
+    eventsAtCursor: readonly LabEvent[];
+    /** Null if there are no events. */
+    firstEventAt: number | null;
     /** Moves the cursor to the previous or next event. */
-    step: (way: -1 | 1) => void;
+    onStepToEvent: (direction: -1 | 1) => void;
     /** The text shown over an empty recording. */
     children?: Snippet;
   }
-  let { view, lanes, writes, drill, marks, under, start, step, children }: Props = $props();
+  let { timeWindow, lanes, writeLanes, drill, marks, eventsAtCursor, firstEventAt, onStepToEvent, children }: Props =
+    $props();
 
   const lab = getLab();
   const words = labWords.recorder;
-  const times = $derived(view.axisTimes);
-  const timeLabels = $derived(formatAxisTimes(times, formatTimeOfDay));
-  /**
-   * Whether a bar is wide enough for its label, which needs 44 pixels. Otherwise the label is only in the bar's
-   * tooltip.
-   */
+  const minLabelWidthPx = 44;
+  const [zoomOutFactor, zoomInFactor] = [1.25, 0.8];
+  const axisTimes = $derived(timeWindow.axisTimes);
+  const timeLabels = $derived(formatAxisTimes(axisTimes, formatTimeOfDay));
+  /** Whether a bar is wide enough for its label. Otherwise the label is only in the bar's tooltip. */
   const isLabelFitting = (from: number, to: number): boolean =>
-    (view.toFraction(to) - view.toFraction(from)) * view.width > 44;
-  const inView = (from: number, to = from): boolean => to >= view.from && from <= view.to;
+    (timeWindow.toFraction(to) - timeWindow.toFraction(from)) * timeWindow.width > minLabelWidthPx;
+  const isVisible = (from: number, to = from): boolean => to >= timeWindow.from && from <= timeWindow.to;
   const cursor = $derived(lab.past.cursor);
 
-  /** Moves the cursor to the time under the pointer. The right edge, where that time is null, means the live view. */
+  /** Moves the cursor to the time under the pointer. At the right edge, it returns to the live view. */
   function scrubTo(event: PointerEvent): void {
-    const box = (event.currentTarget as HTMLElement).getBoundingClientRect();
-    const at = view.toTime((event.clientX - box.left) / box.width);
+    const bounds = (event.currentTarget as HTMLElement).getBoundingClientRect();
+    const at = timeWindow.toTime((event.clientX - bounds.left) / bounds.width);
     if (at === null) lab.past.returnToLive();
     else lab.past.seek(at);
   }
@@ -72,11 +71,11 @@
   function onwheel(event: WheelEvent): void {
     if (event.deltaY === 0 || event.shiftKey) return;
     event.preventDefault();
-    view.zoom(event.deltaY > 0 ? 1.25 : 0.8);
+    timeWindow.zoom(event.deltaY > 0 ? zoomOutFactor : zoomInFactor);
   }
   function onkeydown(event: KeyboardEvent): void {
     const shortcut = findShortcut('recorder', event);
-    if (shortcut === 'event') step(event.key === 'ArrowLeft' ? -1 : 1);
+    if (shortcut === 'event') onStepToEvent(event.key === 'ArrowLeft' ? -1 : 1);
     else if (shortcut === 'live') lab.past.returnToLive();
     else return;
     event.preventDefault();
@@ -86,29 +85,30 @@
 
 <div
   class="tracks"
-  bind:clientWidth={view.width}
+  bind:clientWidth={timeWindow.width}
   role="slider"
   tabindex="0"
   aria-label={words.slider}
-  aria-valuemin={Math.round((start ?? view.from) / 1000)}
+  aria-valuemin={Math.round((firstEventAt ?? timeWindow.from) / 1000)}
   aria-valuemax={Math.round(lab.presentTime / 1000)}
   aria-valuenow={Math.round((cursor ?? lab.presentTime) / 1000)}
   aria-valuetext={cursor === null
     ? words.live
-    : `${formatTimeOfDay(cursor)}: ${under.map((event) => describeLabEvent(event, lab.liveView?.databases)).join('; ')}`}
+    : `${formatTimeOfDay(cursor)}: ${eventsAtCursor.map((event) => describeLabEvent(event, lab.liveView?.databases)).join('; ')}`}
   {onpointerdown}
   {onpointermove}
   {onwheel}
   {onkeydown}
 >
   <div class="axis">
-    {#each times as at, index (at)}<span style="left:{view.toPercent(at)}">{timeLabels[index]}</span>{/each}
+    {#each axisTimes as at, index (at)}<span style="left:{timeWindow.toPercent(at)}">{timeLabels[index]}</span>{/each}
   </div>
   {#each marks as mark, index (index)}
-    {#if inView(mark.at)}<i class="line" class:danger={mark.danger} style="left:{view.toPercent(mark.at)}"></i>{/if}
+    {#if isVisible(mark.at)}<i class="line" class:danger={mark.danger} style="left:{timeWindow.toPercent(mark.at)}"
+      ></i>{/if}
   {/each}
-  {#each view.visibleMarks as mark (`${String(mark.at)} ${mark.words}`)}
-    <span class="flag" class:danger={mark.danger} style="left:{view.getLabelCentre(mark)}px">
+  {#each timeWindow.visibleMarks as mark (`${String(mark.at)} ${mark.words}`)}
+    <span class="flag" class:danger={mark.danger} style="left:{timeWindow.getLabelCentre(mark)}px">
       {#if mark.number !== undefined}<FaultNumber number={mark.number} />{/if}{mark.words}
     </span>
   {/each}
@@ -116,23 +116,29 @@
     <div class="track">
       {#each lane.bars as bar (bar.from)}
         {@const end = bar.to ?? lab.presentTime}
-        {#if inView(bar.from, end)}
+        {#if isVisible(bar.from, end)}
           <span
             class={bar.kind}
             class:now={bar.to === null}
             title={words.bar(lane.title, bar.label, bar.from, bar.to)}
-            style="left:{view.toPercent(bar.from)};width:calc({view.toPercent(end)} - {view.toPercent(bar.from)})"
+            style="left:{timeWindow.toPercent(bar.from)};width:calc({timeWindow.toPercent(end)} - {timeWindow.toPercent(
+              bar.from,
+            )})"
           >
-            {isLabelFitting(Math.max(bar.from, view.from), Math.min(end, view.to)) ? bar.label : ''}
+            {isLabelFitting(Math.max(bar.from, timeWindow.from), Math.min(end, timeWindow.to)) ? bar.label : ''}
           </span>
         {/if}
       {/each}
     </div>
   {/each}
-  {#each writes as { title, spans, asSide } (title)}<WriteLane {view} {spans} {asSide} />{/each}
-  {#if drill !== null}<DrillLanes {view} {drill} />{/if}
-  {#if view.endsNow}<i class="head"></i>{/if}
-  {#if cursor !== null}<i class="cursor" style="left:{view.toPercent(cursor)}"></i>{/if}
+  {#each writeLanes as { title, spans, asSide } (title)}<WriteLane
+      {timeWindow}
+      {spans}
+      partitionPeriods={asSide}
+    />{/each}
+  {#if drill !== null}<DrillLanes view={timeWindow} {drill} />{/if}
+  {#if timeWindow.endsNow}<i class="head"></i>{/if}
+  {#if cursor !== null}<i class="cursor" style="left:{timeWindow.toPercent(cursor)}"></i>{/if}
   {@render children?.()}
 </div>
 

@@ -28,28 +28,28 @@ export interface LabBeforeStart {
  * 3. Refuse if there are at least two, and one of them is stopped.
  * @throws LabError 'input/invalid' with field `lab`
  */
-export async function refuseSecondActive(engine: Pick<NodeAccess, 'copyFrom'>, before: LabBeforeStart): Promise<void> {
-  const { lab, recipe, view } = before;
-  const nodes = before.nodes
+export async function refuseSecondActive(
+  engine: Pick<NodeAccess, 'copyFrom'>,
+  labBeforeStart: LabBeforeStart,
+): Promise<void> {
+  const { lab, recipe, view } = labBeforeStart;
+  const nodes = labBeforeStart.nodes
     .filter(({ state }) => state !== 'created')
     .toSorted((a, b) => a.node.localeCompare(b.node, 'en', { numeric: true }));
-  const stopped = nodes.filter(({ state }) => state === 'stopped').map(({ node }) => node);
+  const stoppedNodes = nodes.filter(({ state }) => state === 'stopped').map(({ node }) => node);
   const activeDatabasesByNode = await Promise.all(
     nodes.map(({ id }) => readDatabasesActiveOnStart(engine, recipe, id)),
   );
-  for (const info of recipe.info.databases) {
-    const database = view?.databases.find(({ id }) => id === info.id);
+  for (const databaseInfo of recipe.info.databases) {
+    const database = view?.databases.find(({ id }) => id === databaseInfo.id);
     const hasManualFailover = database !== undefined && !hasVotes(database) && database.promotedBy === undefined;
-    // With manual failover and no `startsActive` in the recipe, a stopped node can come back in any role, so its role
-    // is unknown.
-    const knownActiveDatabasesByNode =
-      hasManualFailover && recipe.startsActive === undefined ? [] : activeDatabasesByNode;
+    // With manual failover, a stopped node can come back in any role. Only `startsActive` can tell which.
+    const isStoppedRoleUnknown = hasManualFailover && recipe.startsActive === undefined;
     const nodeRoles = nodes.map(({ node }, index) => {
       const replica = findReplica(database, node);
-      // Undefined if the role is unknown.
-      const isActive = respondsWithRole(database, node)
-        ? replica?.leads
-        : knownActiveDatabasesByNode[index]?.includes(info.id);
+      // Both values are undefined if the role is unknown.
+      const startsActive = isStoppedRoleUnknown ? undefined : activeDatabasesByNode[index]?.includes(databaseInfo.id);
+      const isActive = respondsWithRole(database, node) ? replica?.leads : startsActive;
       // A lab begins with its first node as the primary, in term 1. Any other primary was promoted.
       const wasPromoted = index > 0 || (replica?.term ?? 1) > 1;
       return { node, isActive, wasPromoted };
@@ -57,15 +57,21 @@ export async function refuseSecondActive(engine: Pick<NodeAccess, 'copyFrom'>, b
     const activeNodes = nodeRoles.filter(({ isActive }) => isActive === true);
     // Not every engine can read a stopped node's files. A node of unknown role is a risk only after a promotion;
     // otherwise it is still the standby that it was created as.
-    const ofUnknownRole = activeNodes.some(({ wasPromoted }) => wasPromoted)
+    const riskyNodesOfUnknownRole = activeNodes.some(({ wasPromoted }) => wasPromoted)
       ? nodeRoles.filter(({ isActive }) => isActive === undefined)
       : [];
-    const possiblyActive = [...activeNodes, ...ofUnknownRole].map(({ node }) => node);
-    const second = possiblyActive.find((node) => stopped.includes(node));
-    if (second === undefined || possiblyActive.length < 2) continue;
-    const others = activeNodes.map(({ node }) => node).filter((node) => node !== second);
-    const conflict = { second, others, isCertain: activeNodes.some(({ node }) => node === second) };
-    throw secondActiveError(lab, info, conflict, view && findRejoinRemedy(view, conflict.second, recipe.info.actions));
+    const possiblyActiveNodes = [...activeNodes, ...riskyNodesOfUnknownRole].map(({ node }) => node);
+    const startingNode = possiblyActiveNodes.find((node) => stoppedNodes.includes(node));
+    if (startingNode === undefined || possiblyActiveNodes.length < 2) continue;
+    const otherActiveNodes = activeNodes.map(({ node }) => node).filter((node) => node !== startingNode);
+    const isCertain = activeNodes.some(({ node }) => node === startingNode);
+    const safeRemedy = view === null ? null : findRejoinRemedy(view, startingNode, recipe.info.actions);
+    throw secondActiveError(
+      lab,
+      databaseInfo,
+      { second: startingNode, others: otherActiveNodes, isCertain },
+      safeRemedy,
+    );
   }
 }
 
@@ -74,30 +80,30 @@ interface Conflict {
   readonly second: string;
   /** The other nodes that are known to be primaries. */
   readonly others: readonly string[];
-  /** False if the role of `second` is unknown. */
+  /** False if the role of the starting node is unknown. */
   readonly isCertain: boolean;
 }
 
 /** Builds the refusal. @param safeRemedy a remedy that brings the node back as a standby, if the recipe has one */
 function secondActiveError(
   lab: string,
-  { traits: { words }, short }: DatabaseInfo,
+  { traits: { words: roleNames }, short: databaseName }: DatabaseInfo,
   { second, others, isCertain }: Conflict,
   safeRemedy: Remedy | null,
 ): LabError {
-  // `words` holds the product's names for the roles. A name without a plural (`leaders`) is an adjective, such as
-  // "active", and needs a noun.
-  const role = words.leaders === undefined ? `${words.leader} server` : words.leader;
-  const beside = others.length === 0 ? '' : `, beside ${formatList(others)}`;
+  // A role name without a plural is an adjective, such as "active", and needs a noun.
+  const { leader: primaryRole, leaders: primaryRolePlural, follower: standbyRole } = roleNames;
+  const role = primaryRolePlural === undefined ? `${primaryRole} server` : primaryRole;
+  const besideText = others.length === 0 ? '' : `, beside ${formatList(others)}`;
   return new LabError(
     'input/invalid',
-    `${second} ${isCertain ? 'would' : 'may'} start as a second ${role} of ${short}${beside}. Nothing was started.`,
+    `${second} ${isCertain ? 'would' : 'may'} start as a second ${role} of ${databaseName}${besideText}. Nothing was started.`,
     {
       field: 'lab',
       fix:
         safeRemedy !== null
-          ? `Bring it back as a ${words.follower} (${quoteRemedy(lab, safeRemedy)}), and then finish the lab.`
-          : `While no client writes, start it yourself (${quoteRemedy(lab, { do: 'start', nodes: [second] })}), make the older of the two a ${words.follower}, and then finish the lab.`,
+          ? `Bring it back as a ${standbyRole} (${quoteRemedy(lab, safeRemedy)}), and then finish the lab.`
+          : `While no client writes, start it yourself (${quoteRemedy(lab, { do: 'start', nodes: [second] })}), make the older of the two a ${standbyRole}, and then finish the lab.`,
     },
   );
 }

@@ -8,7 +8,7 @@ import type { DockerListEntry } from './list-entry.ts';
 import { OwnerApiError } from './api-error.ts';
 import { EthernetSwitch } from './switch.ts';
 
-const folder = 'networks';
+const networksFolder = 'networks';
 
 interface StoredNetwork {
   readonly version: 1;
@@ -29,17 +29,17 @@ interface StoredNetwork {
 export class MachineNetworks {
   readonly #networks = new Map<string, { readonly stored: StoredNetwork; readonly switch: EthernetSwitch }>();
 
-  /** @param usersOf lists the names of the running nodes that are connected to a network */
+  /** @param listRunningNodesOn lists the names of the running nodes that are connected to a network */
   constructor(
     private readonly events: OwnerEventStream,
-    private readonly usersOf: (network: string) => readonly string[],
+    private readonly listRunningNodesOn: (network: string) => readonly string[],
   ) {}
 
   /** Loads the stored networks at startup, and creates a switch with the stored faults for each. */
   async open(): Promise<void> {
-    await mkdir(folder, { recursive: true });
-    for (const file of await readdir(folder)) {
-      const stored = file.endsWith('.json') ? await readMachineJson<StoredNetwork>(`${folder}/${file}`) : null;
+    await mkdir(networksFolder, { recursive: true });
+    for (const file of await readdir(networksFolder)) {
+      const stored = file.endsWith('.json') ? await readMachineJson<StoredNetwork>(`${networksFolder}/${file}`) : null;
       if (stored === null) continue;
       const networkSwitch = new EthernetSwitch();
       networkSwitch.links = stored.links;
@@ -55,7 +55,7 @@ export class MachineNetworks {
     const { Name: name, Labels: labels, IPAM, Internal: internal = false } = body;
     const subnet = IPAM?.Config?.[0]?.Subnet ?? '';
     if (this.#networks.has(name)) throw new OwnerApiError(409, `network with name ${name} already exists`);
-    const overlapping = [...this.#networks.values()].find(({ stored }) => overlap(stored.subnet, subnet));
+    const overlapping = [...this.#networks.values()].find(({ stored }) => subnetsOverlap(stored.subnet, subnet));
     if (overlapping !== undefined)
       throw new OwnerApiError(403, `Pool overlaps with other one on this address space: ${overlapping.stored.name}`);
     const stored: StoredNetwork = {
@@ -73,20 +73,21 @@ export class MachineNetworks {
     return { Id: stored.id };
   }
 
-  async remove(name: string): Promise<void> {
-    const network = this.#find(name);
-    if (network === undefined) throw new OwnerApiError(404, `network ${name} not found`);
-    const users = this.usersOf(network.stored.name);
-    if (users.length > 0) throw new OwnerApiError(403, `network ${name} has active endpoints: ${users.join(', ')}`);
+  async remove(nameOrId: string): Promise<void> {
+    const network = this.#find(nameOrId);
+    if (network === undefined) throw new OwnerApiError(404, `network ${nameOrId} not found`);
+    const connectedNodes = this.listRunningNodesOn(network.stored.name);
+    if (connectedNodes.length > 0)
+      throw new OwnerApiError(403, `network ${nameOrId} has active endpoints: ${connectedNodes.join(', ')}`);
     this.#networks.delete(network.stored.name);
     await rm(getFilePath(network.stored.name), { force: true });
-    this.events.send({ type: 'network', action: 'destroy', id: network.stored.id, attributes: { name } });
+    this.events.send({ type: 'network', action: 'destroy', id: network.stored.id, attributes: { name: nameOrId } });
   }
 
   /** Replaces all faults of a network. */
-  async setLinks(name: string, { Links: links }: { readonly Links?: readonly LinkState[] }): Promise<void> {
-    const network = this.#find(name);
-    if (network === undefined) throw new OwnerApiError(404, `network ${name} not found`);
+  async setLinks(nameOrId: string, { Links: links }: { readonly Links?: readonly LinkState[] }): Promise<void> {
+    const network = this.#find(nameOrId);
+    if (network === undefined) throw new OwnerApiError(404, `network ${nameOrId} not found`);
     if (!Array.isArray(links)) throw new OwnerApiError(400, 'Links has to be a list');
     const stored = { ...network.stored, links };
     this.#networks.set(stored.name, { stored, switch: network.switch });
@@ -107,17 +108,17 @@ export class MachineNetworks {
     }));
   }
 
-  /** Returns a network by name or id. `prefix` is its subnet's prefix length, e.g. `24`. @throws OwnerApiError 404 */
-  require(name: string): {
+  /** Returns a network, with the prefix length of its subnet, e.g. `24`. @throws OwnerApiError 404 */
+  require(nameOrId: string): {
     readonly id: string;
     readonly name: string;
     readonly prefix: string;
     readonly switch: EthernetSwitch;
   } {
-    const network = this.#find(name);
-    if (network === undefined) throw new OwnerApiError(404, `network ${name} not found`);
-    const { id, name: fullName, subnet } = network.stored;
-    return { id, name: fullName, prefix: subnet.slice(subnet.indexOf('/') + 1), switch: network.switch };
+    const network = this.#find(nameOrId);
+    if (network === undefined) throw new OwnerApiError(404, `network ${nameOrId} not found`);
+    const { id, name: storedName, subnet } = network.stored;
+    return { id, name: storedName, prefix: subnet.slice(subnet.indexOf('/') + 1), switch: network.switch };
   }
 
   #find(nameOrId: string) {
@@ -133,17 +134,17 @@ export interface NetworkBody {
   readonly IPAM?: { readonly Config?: readonly { readonly Subnet: string }[] };
 }
 
-const getFilePath = (name: string) => `${folder}/${encodeURIComponent(name)}.json`;
+const getFilePath = (name: string) => `${networksFolder}/${encodeURIComponent(name)}.json`;
 
 /** Checks whether two subnets overlap, which they do if one begins within the other. */
-function overlap(a: string, b: string): boolean {
+function subnetsOverlap(a: string, b: string): boolean {
   return beginsWithin(a, b) || beginsWithin(b, a);
 }
 
 /** Checks whether a subnet's first address is in `outerSubnet`. Node's `BlockList` only serves as a CIDR matcher. */
 function beginsWithin(subnet: string, outerSubnet: string): boolean {
-  const [address = '', prefix = ''] = outerSubnet.split('/');
+  const [address = '', prefixLength = ''] = outerSubnet.split('/');
   const matcher = new BlockList();
-  matcher.addSubnet(address, Number(prefix));
+  matcher.addSubnet(address, Number(prefixLength));
   return matcher.check(subnet.split('/')[0] ?? '');
 }

@@ -1,20 +1,20 @@
 import { LabError, toWireError, type WireError } from '../../../../shared/errors.ts';
 import type { WalkthroughWork } from '../../../../shared/walkthrough/view.ts';
 
-/** Reports the current activity of a walkthrough session to its view. */
+/** Reports the progress of a walkthrough session's operation to its view. */
 export type ReportSessionProgress = (message: string, runId?: string, terminal?: WalkthroughWork['terminal']) => void;
 
 /** A long operation of a session on its lab: a deployment, a jump to a step, or solving a step. */
-export type SessionOperation = (reportProgress: ReportSessionProgress, stopped: AbortSignal) => Promise<void>;
+export type SessionOperation = (reportProgress: ReportSessionProgress, stopSignal: AbortSignal) => Promise<void>;
 
 /**
- * Runs the long operations of a walkthrough session, one at a time, and keeps the current activity and the last error
- * for the view.
+ * Runs the long operations of a walkthrough session, one at a time. For the view, it stores the work in progress and
+ * the last error.
  */
 export class SessionWork {
   #current: WalkthroughWork | null = null;
   #failure: { readonly error: WireError; readonly kind?: WalkthroughWork['kind'] } | null = null;
-  #stopping = new AbortController();
+  #stopController = new AbortController();
 
   constructor(private readonly onChange: () => void) {}
 
@@ -38,10 +38,10 @@ export class SessionWork {
       this.onChange();
     };
     this.#failure = null;
-    this.#stopping = new AbortController();
+    this.#stopController = new AbortController();
     reportProgress('');
     try {
-      await operation(reportProgress, this.#stopping.signal);
+      await operation(reportProgress, this.#stopController.signal);
     } catch (thrown) {
       const error = toWireError(thrown);
       if (error.code !== 'cancelled') this.#failure = { error, kind };
@@ -53,7 +53,7 @@ export class SessionWork {
   }
 
   stop(): void {
-    this.#stopping.abort();
+    this.#stopController.abort();
   }
 
   /** Shows the error of a background task that no caller awaits. */
@@ -62,7 +62,7 @@ export class SessionWork {
     this.onChange();
   }
 
-  /** Clears the last error. @param kind if given, only an error of this kind of work is cleared */
+  /** Clears the last error. @param kind if given, only an error from this kind of operation is cleared */
   forgetError(kind?: WalkthroughWork['kind']): void {
     if (kind === undefined || this.#failure?.kind === kind) this.#failure = null;
   }

@@ -42,7 +42,7 @@ export interface LxdWarningFacts {
   readonly upgrade: RollingUpgrade | null;
   /** The Raft servers that are not members, see {@link findLeftovers}. */
   readonly leftovers: readonly RaftNode[];
-  /** The rows of the table `nodes`, or null while they are unknown. */
+  /** The rows of LXD's database table `nodes`, one for each member, or null while they are unknown. */
   readonly rows: readonly SqlResultRow[] | null;
   /** LXD's member list, or null while it is unknown. */
   readonly members: readonly ClusterMember[] | null;
@@ -50,7 +50,7 @@ export interface LxdWarningFacts {
   readonly nodeAt: (address: string) => string | null;
   /** Nodes whose daemon responds. */
   readonly running: readonly string[];
-  /** The errors of members whose API is stuck, and the hanging nodes that they may be waiting for. */
+  /** The errors of members whose API is stuck, and the unresponsive nodes that they may be waiting for. */
   readonly stuck?: { readonly errors: readonly Quote[]; readonly hanging: readonly string[] };
   /** The error of the last request for the member list, or null if it succeeded. */
   readonly apiError: Quote | null;
@@ -64,14 +64,14 @@ export interface LxdWarningFacts {
  */
 export function buildLxdWarnings(facts: LxdWarningFacts, hasPersisted: HasPersisted): readonly Warning[] {
   return [
-    ...quorumWarning(facts),
+    ...lostQuorumWarnings(facts),
     ...foreignWarnings(facts.lab, facts.database),
     ...impairmentWarnings(facts),
     ...buildFailureDomainWarnings(facts),
     ...disagreementWarnings(facts.database, hasPersisted),
     ...apiUnresponsiveWarnings(facts, hasPersisted),
-    ...stuckWarnings(facts),
-    ...removedWarnings(facts),
+    ...stuckApiWarnings(facts),
+    ...removedMemberWarnings(facts),
     ...nonMemberWarnings(facts, hasPersisted),
     ...leftoverWarnings(facts),
     ...pendingJoinWarnings(facts, hasPersisted),
@@ -87,7 +87,9 @@ function apiUnresponsiveWarnings(facts: LxdWarningFacts, hasPersisted: HasPersis
   const { database, members, sources, upgrade } = facts;
   const { leader } = getQuorum(database);
   const doesAnyApiRespond = members !== null;
-  if (leader === null || doesAnyApiRespond || upgrade !== null || !hasPersisted('silent', debounceMs.silent)) return [];
+  const isUpgrading = upgrade !== null;
+  if (leader === null || doesAnyApiRespond || isUpgrading) return [];
+  if (!hasPersisted('silent', debounceMs.silent)) return [];
   return [
     {
       code: 'database/api-silent',
@@ -120,7 +122,7 @@ function adviseOnUnresponsiveApi({ lab, database, evidence, apiError }: LxdWarni
  * allows 5 s (`nodeHeartbeatHandler` of LXD 5.0 and Incus 6.0).
  */
 function clockWarnings({ evidence, sources }: LxdWarningFacts): readonly Warning[] {
-  // A report names the node whose heartbeat failed (`failedNode`). One that names no node reports clock skew.
+  // Members report failed heartbeats and clock skew. Only a failed heartbeat has a `failedNode`.
   return evidence.reports
     .filter(({ node, failedNode }) => failedNode === null && evidence.members.some((member) => member.node === node))
     .map(({ node, text }) => ({
@@ -138,15 +140,15 @@ function nonMemberWarnings(
   hasPersisted: HasPersisted,
 ): readonly Warning[] {
   if (members === null) return [];
-  const accountedFor = new Set([
+  const explainedNodes = new Set([
     ...members.map(({ address }) => nodeAt(address)),
-    // Removed, leftover and foreign nodes have their own warnings.
+    // These have their own warnings. A foreign node belongs to another cluster.
     ...database.replicas
       .filter(({ role, foreign }) => role === 'removed' || role === 'leftover' || foreign === true)
       .map(({ node }) => node),
   ]);
   return running
-    .filter((node) => !accountedFor.has(node) && hasPersisted(`member ${node}`, debounceMs.member))
+    .filter((node) => !explainedNodes.has(node) && hasPersisted(`member ${node}`, debounceMs.member))
     .map((node) => ({
       code: 'node/not-a-member',
       message: `${node} is running, but is not a member of the ${sources.product} cluster.`,
@@ -158,17 +160,17 @@ function nonMemberWarnings(
 /**
  * Returns the leftovers: Raft servers that are not cluster members. They still count towards the majority, but nobody
  * will start them.
- * @param raft the servers according to the leader, or null if there is none
+ * @param raftServers the servers according to the leader, or null if there is no leader
  */
 export function findLeftovers(
-  raft: readonly RaftNode[] | null,
+  raftServers: readonly RaftNode[] | null,
   rows: readonly SqlResultRow[] | null,
   hasPersisted: HasPersisted,
 ): readonly RaftNode[] {
-  if (raft === null || rows === null) return [];
-  const addresses = rows.map((row) => getCellText(row, 'address'));
-  return raft.filter(
-    ({ address }) => !addresses.includes(address) && hasPersisted(`leftover ${address}`, debounceMs.leftover),
+  if (raftServers === null || rows === null) return [];
+  const memberAddresses = rows.map((row) => getCellText(row, 'address'));
+  return raftServers.filter(
+    ({ address }) => !memberAddresses.includes(address) && hasPersisted(`leftover ${address}`, debounceMs.leftover),
   );
 }
 
@@ -186,12 +188,13 @@ function leftoverWarnings({ lab, leftovers, nodeAt, database }: LxdWarningFacts)
 }
 
 /**
- * Warns of joins that have not finished. A join begins with a row in state 1 (pending) of the table `nodes`, which no
- * member list shows.
+ * Warns of joins that have not finished. A join begins with a pending row in the table `nodes`, which no member list
+ * shows.
  */
 function pendingJoinWarnings({ rows, sources }: LxdWarningFacts, hasPersisted: HasPersisted): readonly Warning[] {
+  const pendingState = 1;
   return (rows ?? [])
-    .filter((row) => row['state'] === 1)
+    .filter((row) => row['state'] === pendingState)
     .map((row) => getCellText(row, 'name'))
     .filter((name) => hasPersisted(`pending ${name}`, debounceMs.pending))
     .map((name) => ({
@@ -206,14 +209,14 @@ function pendingJoinWarnings({ rows, sources }: LxdWarningFacts, hasPersisted: H
  * Warns of each member whose API hangs. If no member responds at all, `apiUnresponsiveWarnings` gives one warning for
  * all instead.
  */
-function stuckWarnings({ stuck, members, sources }: LxdWarningFacts): readonly Warning[] {
+function stuckApiWarnings({ stuck, members, sources }: LxdWarningFacts): readonly Warning[] {
   if (stuck === undefined || members === null) return [];
   return stuck.errors.map((quote) => ({
     code: 'node/api-silent',
     message: `${sources.product}'s API hangs on ${quote.node}, although the database has a leader.`,
     fix: `It may still wait for ${formatList(stuck.hanging)}. Use another member, or resume or kill ${formatList(stuck.hanging)}.`,
     node: quote.node,
-    // An empty list stands for the leader: the warning is left out while this node's link to the leader is cut.
+    // A warning is left out while its node is cut from its `peers`. The empty list stands for the leader.
     peers: [],
     quote,
   }));
@@ -225,13 +228,15 @@ const wasRemoved = ({ role }: DatabaseView['replicas'][number]) => role === 'rem
  * Warns of impaired members: those that respond, but cannot vote. Duplicates are removed, because all members in a
  * rolling upgrade have the same message.
  */
-function impairmentWarnings({ database, impairments: faults }: LxdWarningFacts): readonly Warning[] {
-  const warnings = listImpairmentWarnings(applyMemberFaults(database, faults, /* isAnyMemberServing */ false));
-  return warnings.filter(({ message }, index) => warnings.findIndex((one) => one.message === message) === index);
+function impairmentWarnings({ database, impairments: impairments }: LxdWarningFacts): readonly Warning[] {
+  const warnings = listImpairmentWarnings(applyMemberFaults(database, impairments, /* isAnyMemberServing */ false));
+  return warnings.filter(
+    ({ message }, index) => warnings.findIndex((warning) => warning.message === message) === index,
+  );
 }
 
 /** Warns of members that were removed by force while they were down, and have started again with their old replica. */
-function removedWarnings({ lab, sources, database }: LxdWarningFacts): readonly Warning[] {
+function removedMemberWarnings({ lab, sources, database }: LxdWarningFacts): readonly Warning[] {
   return database.replicas.filter(wasRemoved).map(({ node }) => ({
     code: 'node/removed',
     message: `${node} was removed from the ${sources.product} cluster and still has its old database.`,
@@ -241,28 +246,29 @@ function removedWarnings({ lab, sources, database }: LxdWarningFacts): readonly 
 }
 
 /** Warns of a lost quorum. The fix says how to bring back each missing voter, and how to recover without them. */
-function quorumWarning({ lab, database, sources, impairments: faults, evidence }: LxdWarningFacts): readonly Warning[] {
+function lostQuorumWarnings({
+  lab,
+  database,
+  sources,
+  impairments: impairments,
+  evidence,
+}: LxdWarningFacts): readonly Warning[] {
   const quorum = getQuorum(database);
   if (quorum.state !== 'lost') return [];
   const verb = quorum.answering === 1 ? 'responds' : 'respond';
-  const voterRepairs = describeVoterRepairs(database, quorum, faults);
+  const voterRepairs = describeVoterRepairs(database, quorum, impairments);
   const quote = findLoggedError(evidence, (text) => /leader|transaction|global database/i.test(text), ...quorum.voting);
   const survivor = chooseSurvivor(database, quorum);
   const recoveryAdvice =
     survivor === null ? null : advise(lab, 'If they are lost for good', actionRemedy('recover-quorum', survivor));
+  const recoveryText =
+    recoveryAdvice === null ? '' : `${recoveryAdvice.fix} runs \`${sources.admin} cluster recover-from-quorum-loss\`.`;
   return [
     {
       code: 'database/no-quorum',
       message: `${database.short} has no quorum. ${quorum.answering} of ${quorum.voters} voters ${verb}, ${quorum.needed} are needed. ${sources.product}'s API hangs until then; instances keep running.`,
       ...recoveryAdvice,
-      fix: [
-        voterRepairs,
-        recoveryAdvice === null
-          ? ''
-          : `${recoveryAdvice.fix} runs \`${sources.admin} cluster recover-from-quorum-loss\`.`,
-      ]
-        .filter((part) => part !== '')
-        .join('. '),
+      fix: [voterRepairs, recoveryText].filter((part) => part !== '').join('. '),
       ...(quote === null ? {} : { quote }),
       database: database.id,
     },
@@ -273,12 +279,17 @@ function quorumWarning({ lab, database, sources, impairments: faults, evidence }
  * Describes how to bring back each missing voter. A restart of the node is not suggested: the causes that a restart
  * repairs have their own warnings.
  */
-function describeVoterRepairs(database: DatabaseView, quorum: Quorum, faults: LxdWarningFacts['impairments']): string {
-  // `members` are the nodes of all voters, and `voting` those whose votes count now.
+function describeVoterRepairs(
+  database: DatabaseView,
+  quorum: Quorum,
+  impairments: LxdWarningFacts['impairments'],
+): string {
+  const { members: voterNodes, voting: votingNodes } = quorum;
+  const isMissingVoter = (node: string) => voterNodes.includes(node) && !votingNodes.includes(node);
   return database.replicas
-    .filter(({ node }) => quorum.members.includes(node) && !quorum.voting.includes(node))
+    .filter(({ node }) => isMissingVoter(node))
     .map(({ node, kind, answers }) => {
-      if (faults.has(node)) return `See the warning about ${node}`;
+      if (impairments.has(node)) return `See the warning about ${node}`;
       const isDaemonDown = kind === 'unknown' && !answers;
       if (isDaemonDown) return `Start the daemon of ${node}`;
       return describeMissingVoterRepairs(database, { ...quorum, members: [node] });
@@ -292,9 +303,12 @@ function describeVoterRepairs(database: DatabaseView, quorum: Quorum, faults: Lx
  * it is the responding stand-by with the newest term. This is only a suggestion, because the recovery action compares
  * the replicas itself. Returns null if an impaired voter still responds, because that voter may have newer writes.
  */
-function chooseSurvivor({ replicas }: DatabaseView, { members, voting }: Quorum): string | null {
-  const respondingVoters = replicas.filter(({ node, answers }) => answers && members.includes(node));
-  const hasImpairedVoter = respondingVoters.some(({ node }) => !voting.includes(node));
+function chooseSurvivor(
+  { replicas }: DatabaseView,
+  { members: voterNodes, voting: votingNodes }: Quorum,
+): string | null {
+  const respondingVoters = replicas.filter(({ node, answers }) => answers && voterNodes.includes(node));
+  const hasImpairedVoter = respondingVoters.some(({ node }) => !votingNodes.includes(node));
   if (hasImpairedVoter) return null;
   const candidates =
     respondingVoters.length > 0

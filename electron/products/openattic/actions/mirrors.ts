@@ -10,18 +10,24 @@ import { storageMenuGroup, sizeParameter, objectNameParameter, readObjectName } 
 
 /** As in openATTIC, DRBD's minor numbers start at 10, and each device uses the port 7700 plus its minor number. */
 const firstMinor = 10;
-const firstPort = 7700;
+const basePort = 7700;
 
-const resourceFile = (mirror: string) => `/etc/drbd.d/${mirror}.res`;
+const getResourceFile = (mirror: string) => `/etc/drbd.d/${mirror}.res`;
 /** Returns the name of the logical volume that backs a mirror on one host. */
 const getBackingVolume = (mirror: string, node: string) => `${mirror}-${node}`;
 
-/** Returns the lab's storage objects of one kind: `pool`, `volume` or `mirror`. An object's `on` lists its nodes. */
+/**
+ * Returns the lab's storage objects of one kind: `pool`, `volume` or `mirror`. An object's `on` lists its nodes, each
+ * with the object's state there.
+ */
 const listEntities = (view: LabView | null, kind: string): readonly EntityView[] =>
-  view?.entities?.entities.filter((one) => one.kind === kind) ?? [];
+  view?.entities?.entities.filter((candidate) => candidate.kind === kind) ?? [];
+
+const findEntity = (view: LabView | null, kind: string, name: string): EntityView | undefined =>
+  listEntities(view, kind).find((candidate) => candidate.name === name);
 
 const hasDrbd = ({ view }: ActionRequest, node: string) =>
-  view?.nodes.some((one) => one.name === node && one.services.includes('drbd')) === true;
+  view?.nodes.some(({ name, services }) => name === node && services.includes('drbd')) === true;
 
 /**
  * The action that mirrors a new volume between two hosts with DRBD, the kernel's replicated block device. Each side of
@@ -51,7 +57,7 @@ export const createMirrorAction: RecipeAction = {
     ],
   },
   check: (actionRequest) => {
-    for (const key of ['name', 'pool', 'peer']) readObjectName(actionRequest, key);
+    for (const settingKey of ['name', 'pool', 'peer']) readObjectName(actionRequest, settingKey);
     if (usesVirtualMachines(actionRequest.request)) return;
     throw new LabError('input/invalid', 'DRBD needs virtual machines: containers use the kernel of your machine.', {
       field: actionField,
@@ -67,10 +73,10 @@ export const createMirrorAction: RecipeAction = {
         fix: 'Choose a pool on another host.',
       });
     const sides = [primarySide, secondarySide];
-    const names = [mirror, ...sides.map(({ node }) => getBackingVolume(mirror, node))];
+    const newObjectNames = [mirror, ...sides.map(({ node }) => getBackingVolume(mirror, node))];
     const conflictingEntity = ['mirror', 'volume']
       .flatMap((kind) => listEntities(actionRequest.view, kind))
-      .find((one) => names.includes(one.name));
+      .find(({ name }) => newObjectNames.includes(name));
     if (conflictingEntity !== undefined)
       throw new LabError(
         'input/taken',
@@ -80,14 +86,13 @@ export const createMirrorAction: RecipeAction = {
         },
       );
     const minor = findFreeMinor(actionRequest.view);
-    // Despite its name, `getPostgresHost` only returns the address at which other nodes reach a node.
     const resourceConfig = [
       `resource ${mirror} {`,
       `  device /dev/drbd${minor};`,
       '  meta-disk internal;',
       ...sides.map(
         ({ node, pool }) =>
-          `  floating ${getPostgresHost(actionRequest, node)}:${firstPort + minor} { disk /dev/${pool}/${getBackingVolume(mirror, node)}; }`,
+          `  floating ${getPostgresHost(actionRequest, node)}:${basePort + minor} { disk /dev/${pool}/${getBackingVolume(mirror, node)}; }`,
       ),
       '}',
     ].join('\n');
@@ -109,18 +114,18 @@ export const createMirrorAction: RecipeAction = {
               ),
             ],
           ],
-          { undo: [deleteVolume(mirror, node)] },
+          { undo: [deleteVolumeCommand(mirror, node)] },
         ),
       ),
       commandsStep(
         'up',
         'Start DRBD on both hosts',
         sides.map(({ node }) => [
-          { ...on(node, 'tee', resourceFile(mirror)), stdin: [resourceConfig] },
+          { ...on(node, 'tee', getResourceFile(mirror)), stdin: [resourceConfig] },
           on(node, 'drbdadm', 'create-md', '--force', mirror),
           on(node, 'drbdadm', 'up', mirror),
         ]),
-        { undo: sides.flatMap(({ node }) => takeDown(mirror, node)) },
+        { undo: sides.flatMap(({ node }) => takeDownCommands(mirror, node)) },
       ),
       commandsStep('primary', `Make ${primarySide.node} the primary`, [
         [on(primarySide.node, 'drbdadm', 'primary', '--force', mirror)],
@@ -132,9 +137,10 @@ export const createMirrorAction: RecipeAction = {
         node: secondarySide.node,
         timeout: 300_000,
         unmet: (view) => {
-          const entity = listEntities(view, 'mirror').find((one) => one.name === mirror);
-          const isInSync = entity?.state === 'Connected' && entity.on.every(({ state }) => state?.endsWith('UpToDate'));
-          return isInSync ? null : `${mirror}: ${entity?.state ?? 'no status yet'}`;
+          const mirrorEntity = findEntity(view, 'mirror', mirror);
+          const isInSync =
+            mirrorEntity?.state === 'Connected' && mirrorEntity.on.every(({ state }) => state?.endsWith('UpToDate'));
+          return isInSync ? null : `${mirror}: ${mirrorEntity?.state ?? 'no status yet'}`;
         },
         script: [on(secondarySide.node, 'drbdsetup', 'wait-sync', String(minor))],
       },
@@ -153,42 +159,48 @@ export const deleteMirrorAction: RecipeAction = {
     parameters: [objectNameParameter('mirror', 'mirror1')],
     loses: 'Everything in it.',
   },
+  // Reading the name throws if it is invalid.
   check: (actionRequest) => void readObjectName(actionRequest),
   hasNothingToDo: ({ view }) => listEntities(view, 'mirror').length === 0,
   plan: (actionRequest) => {
     const mirror = readObjectName(actionRequest);
-    const entity = listEntities(actionRequest.view, 'mirror').find((one) => one.name === mirror);
-    if (entity === undefined)
+    const mirrorEntity = findEntity(actionRequest.view, 'mirror', mirror);
+    if (mirrorEntity === undefined)
       throw new LabError('input/unknown', `There is no mirror "${mirror}".`, { field: 'settings.name' });
     // Take down the primary first. If the mirror is mounted, the primary refuses, and the secondary is then still
     // intact.
     const isPrimary = ({ state }: EntityView['on'][number]) => state?.startsWith('Primary') === true;
-    const nodes = entity.on.toSorted((a, b) => Number(isPrimary(b)) - Number(isPrimary(a))).map(({ node }) => node);
+    const nodes = mirrorEntity.on
+      .toSorted((a, b) => Number(isPrimary(b)) - Number(isPrimary(a)))
+      .map(({ node }) => node);
     return [
       commandsStep('delete', `Delete ${mirror}`, [
-        nodes.flatMap((node) => [...takeDown(mirror, node), deleteVolume(mirror, node)]),
+        nodes.flatMap((node) => [...takeDownCommands(mirror, node), deleteVolumeCommand(mirror, node)]),
       ]),
     ];
   },
 };
 
 /** Builds the commands that stop DRBD for a mirror on one host, and delete its configuration. */
-const takeDown = (mirror: string, node: string) => [
+const takeDownCommands = (mirror: string, node: string) => [
   on(node, 'drbdadm', 'down', mirror),
-  on(node, 'rm', resourceFile(mirror)),
+  on(node, 'rm', getResourceFile(mirror)),
 ];
 
-const deleteVolume = (mirror: string, node: string) =>
+const deleteVolumeCommand = (mirror: string, node: string) =>
   on(node, 'oaconfig', 'volumes', 'delete', getBackingVolume(mirror, node));
 
 /**
- * Returns the pool that the setting `key` names, and its node.
+ * Returns the pool that a setting names, and its node.
  * @throws LabError 'input/*' if the pool does not exist or DRBD cannot run there
  */
-function resolveSide(actionRequest: ActionRequest, key: string): { readonly pool: string; readonly node: string } {
-  const pool = readObjectName(actionRequest, key);
-  const field = `settings.${key}`;
-  const node = listEntities(actionRequest.view, 'pool').find((one) => one.name === pool)?.on[0]?.node;
+function resolveSide(
+  actionRequest: ActionRequest,
+  settingKey: string,
+): { readonly pool: string; readonly node: string } {
+  const pool = readObjectName(actionRequest, settingKey);
+  const field = `settings.${settingKey}`;
+  const node = findEntity(actionRequest.view, 'pool', pool)?.on[0]?.node;
   if (node === undefined)
     throw new LabError('input/unknown', `There is no pool "${pool}".`, {
       field,

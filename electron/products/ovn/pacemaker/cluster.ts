@@ -6,22 +6,22 @@ import { commandsStep, on } from '../../../core/recipes/commands.ts';
 import { buildHostAuthCommand, buildPasswordCommand, buildPcsdSetupCommands, pcs, waitForCib } from './commands.ts';
 import type { PacemakerSettings } from './settings.ts';
 
-const corosyncConf = '/etc/corosync/corosync.conf';
+const corosyncConfFile = '/etc/corosync/corosync.conf';
 /**
  * The file with the token by which pcs on one node authenticates to pcsd on another. pcs sends the token in base64, and
- * pcsd's Ruby half does not pass on `=`, `+` or `/` intact. So the token is a UUID of 36 characters, whose base64 has
- * none of those.
+ * pcsd garbles the characters `=`, `+` and `/`. So the token is a UUID of 36 characters, whose base64 has none of
+ * those.
  */
 const tokenFile = '/var/lib/pcsd/token';
 const keyFiles = ['/etc/corosync/authkey', '/var/lib/pcsd/known-hosts', '/var/lib/pcsd/pcs_users.conf'];
 
 /**
- * Plans the creation of a new cluster's keys on one node, and their copying to the others: Corosync's key, and one
- * token that lets pcs on any node control all nodes. The usual password is avoided because it is slow: pcs would start
- * pcsd on every node to request a token, at 3 s of processor time each.
+ * Plans the steps that create a new cluster's keys on one node, and copy them to the others: Corosync's key, and one
+ * token that lets pcs on any node control all nodes. The usual login with a password is too slow: pcs would start pcsd
+ * on every node to request a token, at 3 s of processor time each.
  */
 function keySteps(executingNode: string, labNodes: readonly OvnNodeAddresses[]): readonly Step[] {
-  const hosts = labNodes.flatMap((labNode) => [labNode.node, `addr=${labNode.address.mgmt}`]);
+  const hostArgs = labNodes.flatMap((labNode) => [labNode.node, `addr=${labNode.address.mgmt}`]);
   return [
     commandsStep(
       'keys',
@@ -39,7 +39,7 @@ function keySteps(executingNode: string, labNodes: readonly OvnNodeAddresses[]):
             'status=none',
           ),
           pcs(executingNode, 'pcsd accept_token', tokenFile),
-          pcs(executingNode, 'host auth', ...hosts, '--token', tokenFile),
+          pcs(executingNode, 'host auth', ...hostArgs, '--token', tokenFile),
         ],
       ],
       {
@@ -53,14 +53,24 @@ function keySteps(executingNode: string, labNodes: readonly OvnNodeAddresses[]):
 /** Returns a step that copies files from one node to all other listed nodes, or no step if there are no others. */
 function copySteps(
   id: string,
-  what: string,
-  from: string,
+  filesDescription: string,
+  sourceNode: string,
   labNodes: readonly Pick<OvnNodeAddresses, 'node'>[],
   paths: readonly string[],
 ): readonly Step[] {
-  const to = labNodes.map(({ node }) => node).filter((node) => node !== from);
-  if (to.length === 0) return [];
-  return [{ kind: 'copy', id, title: `Copy ${what} to ${to.join(', ')}`, timeout: 30_000, from, to, paths }];
+  const targetNodes = labNodes.map(({ node }) => node).filter((node) => node !== sourceNode);
+  if (targetNodes.length === 0) return [];
+  return [
+    {
+      kind: 'copy',
+      id,
+      title: `Copy ${filesDescription} to ${targetNodes.join(', ')}`,
+      timeout: 30_000,
+      from: sourceNode,
+      to: targetNodes,
+      paths,
+    },
+  ];
 }
 
 /**
@@ -68,10 +78,10 @@ function copySteps(
  * control them (`pcs host auth`).
  */
 export function pcsAuthSteps(executingNode: string, labNodes: readonly OvnNodeAddresses[]): readonly Step[] {
-  const suffix = labNodes.length === 1 ? `:${labNodes[0]?.node}` : '';
+  const stepIdSuffix = labNodes.length === 1 ? `:${labNodes[0]?.node}` : '';
   return [
     commandsStep(
-      `password${suffix}`,
+      `password${stepIdSuffix}`,
       'Generate a password for hacluster, the user of pcs',
       [[buildPasswordCommand(executingNode)]],
       {
@@ -79,11 +89,11 @@ export function pcsAuthSteps(executingNode: string, labNodes: readonly OvnNodeAd
       },
     ),
     commandsStep(
-      `pcsd${suffix}`,
+      `pcsd${stepIdSuffix}`,
       'Set the password and wait for pcsd',
       labNodes.map(({ node }) => buildPcsdSetupCommands(node)),
     ),
-    commandsStep(`auth${suffix}`, `Let pcs control ${labNodes.map(({ node }) => node).join(', ')}`, [
+    commandsStep(`auth${stepIdSuffix}`, `Let pcs control ${labNodes.map(({ node }) => node).join(', ')}`, [
       [buildHostAuthCommand(executingNode, labNodes)],
     ]),
   ];
@@ -91,8 +101,9 @@ export function pcsAuthSteps(executingNode: string, labNodes: readonly OvnNodeAd
 
 /**
  * Plans the setup of a new Corosync cluster. Its configuration is created on one node with `--corosync_conf` ("Local
- * only mode" in pcs(8)), and then copied. The normal mode would run pcs four times on every node, which takes 13 s of
- * processor time for three nodes. The configuration is copied last, because a node that has it is a member.
+ * only mode" in pcs(8)), and then copied. Without that option, pcs would run four times on every node, which takes 13 s
+ * of processor time for three nodes. The configuration is copied after the keys, because a node that has it counts as a
+ * member.
  * @param hasRunBefore whether the nodes have run before, so that an incomplete configuration may exist
  */
 export function corosyncSetupSteps(
@@ -103,13 +114,14 @@ export function corosyncSetupSteps(
   hasRunBefore: boolean,
 ): readonly Step[] {
   const nodes = labNodes.map(({ node }) => node);
-  const localModeOptions = ['--corosync_conf', corosyncConf, ...(hasRunBefore ? ['--overwrite'] : [])];
+  const { token: totemTimeoutMs } = settings;
+  const localModeOptions = ['--corosync_conf', corosyncConfFile, ...(hasRunBefore ? ['--overwrite'] : [])];
   return [
     ...keySteps(executingNode, labNodes),
     commandsStep(
       'setup',
       'Set up the cluster',
-      [[pcs(executingNode, 'cluster setup', name, ...nodes, 'totem', `token=${settings.token}`, ...localModeOptions)]],
+      [[pcs(executingNode, 'cluster setup', name, ...nodes, 'totem', `token=${totemTimeoutMs}`, ...localModeOptions)]],
       { ...(nodes.length > 2 ? {} : { note: 'With two nodes, pcs sets two_node: one node alone has quorum.' }) },
     ),
     ...copyCorosyncConfSteps(executingNode, nodes),
@@ -117,29 +129,30 @@ export function corosyncSetupSteps(
 }
 
 /**
- * Lists the nodes that are in the other nodes' Corosync configuration but have none themselves, because copying it was
- * interrupted.
+ * Lists the responding nodes that are in the other nodes' Corosync configuration but have none themselves, because
+ * copying it was interrupted.
  */
 export function listNodesWithoutCorosyncConf(
   { view }: CurrentLabState,
-  configured: ReadonlySet<string>,
+  configuredMembers: ReadonlySet<string>,
 ): readonly string[] {
   // A node's `servers` are the members in its own Corosync configuration.
   const replicas = view?.databases.find(({ id }) => id === 'corosync')?.replicas ?? [];
+  const isResponding = (node: string) => view?.nodes.find(({ name }) => name === node)?.answers.answers === true;
   return replicas
-    .filter(({ node, servers }) => configured.has(node) && servers.length === 0)
-    .filter(({ node }) => view?.nodes.find(({ name }) => name === node)?.answers.answers === true)
-    .map(({ node }) => node);
+    .filter(({ node, servers }) => configuredMembers.has(node) && servers.length === 0)
+    .map(({ node }) => node)
+    .filter(isResponding);
 }
 
-/** Copies Corosync's configuration to nodes that already have the keys. */
-export const copyCorosyncConfSteps = (executingNode: string, to: readonly string[]): readonly Step[] =>
+/** Plans the copying of Corosync's configuration to nodes that already have the keys. */
+export const copyCorosyncConfSteps = (executingNode: string, targetNodes: readonly string[]): readonly Step[] =>
   copySteps(
     'share',
     "Corosync's configuration",
     executingNode,
-    to.map((node) => ({ node })),
-    [corosyncConf],
+    targetNodes.map((node) => ({ node })),
+    [corosyncConfFile],
   );
 
 /**
@@ -147,10 +160,10 @@ export const copyCorosyncConfSteps = (executingNode: string, to: readonly string
  * they are running.
  */
 export function startPacemakerStep(nodes: readonly string[]): StepOf<'commands'> {
-  const suffix = nodes.length === 1 ? `:${nodes[0]}` : '';
+  const stepIdSuffix = nodes.length === 1 ? `:${nodes[0]}` : '';
   const systemctl = (node: string, verb: string) => on(node, 'systemctl', verb, 'corosync', 'pacemaker');
   return commandsStep(
-    `start${suffix}`,
+    `start${stepIdSuffix}`,
     nodes.length === 1 ? `Start the cluster on ${nodes[0]}` : 'Start the cluster',
     nodes.map((node): readonly NodeCommand[] => [systemctl(node, 'enable'), systemctl(node, 'start')]),
     { note: '`pcs cluster enable` and `pcs cluster start` do the same on each node.' },

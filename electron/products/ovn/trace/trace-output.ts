@@ -11,7 +11,7 @@ export interface MatchedFlow {
   readonly actions: string;
 }
 
-/** A packet's traversal of one switch or router (a datapath), from the ingress pipeline on. */
+/** A packet's passage through one switch or router (a datapath), from the ingress pipeline on. */
 export interface DatapathTraversal {
   readonly inPort: string;
   readonly flows: readonly MatchedFlow[];
@@ -29,20 +29,20 @@ const replacementPattern =
 
 /**
  * Parses the output of `ovn-trace --detailed --no-friendly-names` (OVN 23.03 and 25.03). A line
- * `ingress(dp="…", inport="vm1")` starts a traversal. Each matched flow follows on one line, and then its actions, each
+ * `ingress(dp="…", inport="vm1")` starts a passage. Each matched flow follows on one line, and then its actions, each
  * on a line that ends in `;`. Parsing stops where the packet is replaced by another one, although ovn-trace goes on to
  * trace the new packet.
  * @throws LabError 'source/unreadable' if the packet has not entered any switch
  */
 export function parseOvnTrace(output: string): readonly DatapathTraversal[] {
-  type MutableTraversal = { -readonly [K in keyof DatapathTraversal]: DatapathTraversal[K] };
-  const traversals: MutableTraversal[] = [];
+  type MutablePassage = { -readonly [K in keyof DatapathTraversal]: DatapathTraversal[K] };
+  const passages: MutablePassage[] = [];
   for (const line of output.split('\n').map((rawLine) => rawLine.trim())) {
-    const traversal = traversals.at(-1);
+    const passage = passages.at(-1);
     const [, inPort] = /^ingress\(dp="[^"]*", inport="(.*)"\)$/.exec(line) ?? [];
-    if (inPort !== undefined) traversals.push({ inPort, flows: [], egress: [], outputs: [], gateway: null });
-    // An `ingress` line has nothing more to parse, and lines before the first one belong to no traversal.
-    if (inPort !== undefined || traversal === undefined) continue;
+    if (inPort !== undefined) passages.push({ inPort, flows: [], egress: [], outputs: [], gateway: null });
+    // An `ingress` line has nothing more to parse, and lines before the first one belong to no passage.
+    if (inPort !== undefined || passage === undefined) continue;
     // Every other line is at most one of these: the start of an egress pipeline, an output, a redirect to a gateway, a
     // matched flow, or an action of the current flow.
     const [, egressPort] = /^egress\(dp=.*, outport="(.*)"\)$/.exec(line) ?? [];
@@ -50,30 +50,30 @@ export function parseOvnTrace(output: string): readonly DatapathTraversal[] {
     const [, gatewayPort] =
       /^\/\* Replacing type "chassisredirect" .* distributed port "(.*)"\. \*\/$/.exec(line) ?? [];
     const flow = parseFlowLine(line);
-    const currentFlow = traversal.flows.at(-1);
-    if (egressPort !== undefined) traversal.egress = [...traversal.egress, egressPort];
-    else if (outputPort !== undefined) traversal.outputs = [...traversal.outputs, outputPort];
-    else if (gatewayPort !== undefined) traversal.gateway = gatewayPort;
-    else if (flow !== null) traversal.flows = [...traversal.flows, flow];
+    const currentFlow = passage.flows.at(-1);
+    if (egressPort !== undefined) passage.egress = [...passage.egress, egressPort];
+    else if (outputPort !== undefined) passage.outputs = [...passage.outputs, outputPort];
+    else if (gatewayPort !== undefined) passage.gateway = gatewayPort;
+    else if (flow !== null) passage.flows = [...passage.flows, flow];
     else if (currentFlow !== undefined && line.endsWith(';')) {
-      traversal.flows = traversal.flows.with(-1, { ...currentFlow, actions: `${currentFlow.actions}${line}\n` });
+      passage.flows = passage.flows.with(-1, { ...currentFlow, actions: `${currentFlow.actions}${line}\n` });
       // `cr-PORT` is the chassis-redirect port, which sends the packet to the chassis of the gateway PORT.
-      traversal.gateway = /^outport = "cr-(.*)";$/.exec(line)?.[1] ?? traversal.gateway;
+      passage.gateway = /^outport = "cr-(.*)";$/.exec(line)?.[1] ?? passage.gateway;
       if (replacementPattern.test(line)) break;
     }
   }
-  if (traversals.length === 0)
+  if (passages.length === 0)
     throw new LabError('source/unreadable', 'ovn-trace did not follow the packet.', {
       detail: output,
       fix: 'The Southbound may not have this port yet. Check that ovn-northd runs.',
     });
-  return traversals;
+  return passages;
 }
 
 /**
- * Parses how a router's own reply to a ping traverses that router. The reply passes the routes and policies like any
- * packet. In the output, the reply's trace comes after the action that sets the ICMP type to "echo reply". It has no
- * `ingress` line, so this function adds one.
+ * Parses how a router's own reply to a ping passes through that router. The reply passes the routes and policies like
+ * any packet. In the output, the reply's trace comes after the action that sets the ICMP type to "echo reply". It has
+ * no `ingress` line, so this function adds one.
  */
 export function parseRouterReply(output: string, inPort: string): DatapathTraversal | undefined {
   const replyOutput = output.split(/^ *icmp(?:4\.type = 0|6\.type = 129);$/m).at(-1) ?? '';

@@ -7,30 +7,30 @@ import type { PostgresServerFacts } from './database-view.ts';
  */
 export function buildPostgresEntities(servers: readonly PostgresServerFacts[]): EntitiesView {
   const reportingServers = servers.filter(({ report }) => report !== null);
-  // A server that responds ranks highest, and among those a primary (a server that is not in recovery).
-  const rank = ({ answers, report }: PostgresServerFacts) => (answers ? 2 : 0) + (report?.recovery === false ? 1 : 0);
-  const [bestServer] = reportingServers.toSorted((a, b) => rank(b) - rank(a));
-  const bestReport = bestServer?.report ?? null;
+  // A server that responds ranks highest, and among those a primary.
+  const getRank = (server: PostgresServerFacts) => (server.answers ? 2 : 0) + (isPrimary(server) ? 1 : 0);
+  const [bestServer] = reportingServers.toSorted((a, b) => getRank(b) - getRank(a));
+  const clusterId = bestServer?.report?.system;
   const otherPrimaries = reportingServers.filter(
-    (one) => one !== bestServer && one.answers && one.report?.recovery === false,
+    (server) => server !== bestServer && server.answers && isPrimary(server),
   );
-  const reports = [bestServer, ...otherPrimaries].flatMap((one) => one?.report ?? []);
-  // List only the servers that have the object: a standby that lags, or is on the other side of a split brain, may lack
-  // it.
-  const listServersWithObject = (kind: string, name: string) =>
+  const reports = [bestServer, ...otherPrimaries].flatMap((server) => server?.report ?? []);
+  // Lists the responding servers of the same cluster that have an entity. A standby that lags, or that is on the other
+  // side of a split brain, may lack it.
+  const listServersWithEntity = (kind: string, name: string) =>
     reportingServers
-      .filter(({ answers, report: serverReport }) => answers && serverReport?.system === bestReport?.system)
+      .filter(({ answers, report: serverReport }) => answers && serverReport?.system === clusterId)
       .filter(({ report: serverReport }) =>
-        (kind === 'role' ? serverReport?.roles : serverReport?.databases)?.some((one) => one.name === name),
+        (kind === 'role' ? serverReport?.roles : serverReport?.databases)?.some((entity) => entity.name === name),
       )
       .map(({ node }) => ({ node: node.name, state: null }));
-  const buildEntity = (kind: string, name: string, label: string, value: string): EntityView => ({
+  const buildEntity = (kind: string, name: string, factLabel: string, factValue: string): EntityView => ({
     kind,
     name,
-    on: listServersWithObject(kind, name),
+    on: listServersWithEntity(kind, name),
     state: null,
     pending: false,
-    facts: [{ label, value }],
+    facts: [{ label: factLabel, value: factValue }],
     command: kind === 'role' ? `psql -c '\\du'` : 'psql -l',
   });
   return {
@@ -49,10 +49,15 @@ export function buildPostgresEntities(servers: readonly PostgresServerFacts[]): 
   };
 }
 
+/** Whether a server is a primary. PostgreSQL calls a standby "in recovery". */
+function isPrimary({ report }: PostgresServerFacts): boolean {
+  return report?.recovery === false;
+}
+
 function describePurpose(role: { readonly superuser: boolean; readonly replication: boolean }): string {
   if (role.superuser) return 'administration';
   return role.replication ? 'replication' : 'clients';
 }
 
 const uniqueByName = <T extends { readonly name: string }>(items: readonly T[]) =>
-  items.filter(({ name }, index) => items.findIndex((one) => one.name === name) === index);
+  items.filter(({ name }, index) => items.findIndex((item) => item.name === name) === index);

@@ -10,7 +10,7 @@ const isolatePrimary = cutLinks('leader', 'followers');
 const expectsSplit = { headline: 'is split', expect: 'split', warnings: ['database/split', 'link/cut'] } as const;
 const expectsNoWrites = { headline: 'Clients cannot write', expect: 'no-writes' } as const;
 const synchronousSettings = { synchronous: true };
-const printStartTime = "psql -XAtc 'SELECT pg_postmaster_start_time()'";
+const printStartTimeScript = "psql -XAtc 'SELECT pg_postmaster_start_time()'";
 
 const succeedingQuery = (on: NodeSelector, statement: string): FaultStep => ({
   on,
@@ -21,30 +21,30 @@ const failingQuery = (on: NodeSelector, statement: string): FaultStep => ({
   run: `! timeout 5 ${sqlScript(statement)}`,
 });
 
-const onlyNewPrimaryCommits: TroubleClaim = {
+const onlyNewPrimaryCommitsClaim: TroubleClaim = {
   text: 'the old primary acknowledges no write',
-  holds: (view, nodes) =>
+  holds: (view, selectNodes) =>
     containsPattern(
       summariseVerdict(view).detail,
-      `${nodes('follower').join()} takes writes; ${nodes('leader').join()} acknowledges no write, but still answers reads`,
+      `${selectNodes('follower').join()} takes writes; ${selectNodes('leader').join()} acknowledges no write, but still answers reads`,
     ),
 };
 
-const proposesUpToDateStandby: TroubleClaim = {
+const proposesUpToDateStandbyClaim: TroubleClaim = {
   text: 'only the standby with all commits is proposed',
-  holds: ({ warnings }, nodes) =>
+  holds: ({ warnings }, selectNodes) =>
     isDeepStrictEqual(warnings.find(({ code }) => code === 'database/no-active')?.remedies, [
-      { do: 'action', action: 'promote', node: nodes('other')[0] },
+      { do: 'action', action: 'promote', node: selectNodes('other')[0] },
     ]),
 };
 
 /**
  * The troubles with partitions and slow links in a PostgreSQL lab. Nodes are called by their roles before the fault:
- * `leader` (the primary), `follower` and `other` (the two standbys). In each trouble:
+ * `leader` is the primary, and `follower` and `other` are the two standbys (together `followers`). In each trouble:
  * - `stage` causes the fault.
  * - `headline` is a part of the expected headline, and `claims` are further checks of the view.
- * - `sequel` lists further steps. A step with `do` runs an action, which must fail with the text in `refused` if that
- *   is given. Writes must succeed on the nodes in `writeOn`, and fail on those in `failOn`.
+ * - `sequel` lists the steps that follow. A step with `do` runs an action. If the step has `refused`, the action must
+ *   fail with that text.
  */
 export const postgresLinkTroubles: readonly Trouble[] = [
   exactTrouble({
@@ -58,7 +58,7 @@ export const postgresLinkTroubles: readonly Trouble[] = [
     name: 'promoted-beyond-cut',
     title: 'A standby was promoted while the primary is isolated',
     stage: [
-      { on: 'leader', run: printStartTime, save: 'startedAt' },
+      { on: 'leader', run: printStartTimeScript, save: 'startedAt' },
       isolatePrimary,
       { on: 'follower', do: 'promote', reports: 'is beyond the cut and still a primary' },
     ],
@@ -67,7 +67,7 @@ export const postgresLinkTroubles: readonly Trouble[] = [
       succeedingQuery('leader', 'CREATE TABLE old_side ()'),
       succeedingQuery('follower', 'CREATE TABLE new_side ()'),
       { on: 'leader', do: 'rejoin', with: { force: true }, refused: 'their link is cut' },
-      { on: 'leader', run: `[ "$(${printStartTime})" = "$startedAt" ]` },
+      { on: 'leader', run: `[ "$(${printStartTimeScript})" = "$startedAt" ]` },
       { on: 'all', remedy: 'heal' },
       { on: 'leader', do: 'rejoin', refused: 'Data would be lost' },
       { on: 'leader', do: 'rejoin', with: { force: true } },
@@ -114,7 +114,7 @@ export const postgresLinkTroubles: readonly Trouble[] = [
     settings: synchronousSettings,
     stage: [isolatePrimary, { on: 'follower', do: 'promote' }],
     ...expectsSplit,
-    claims: [onlyNewPrimaryCommits],
+    claims: [onlyNewPrimaryCommitsClaim],
     sequel: [
       failingQuery('leader', 'CREATE TABLE old_side ()'),
       succeedingQuery('follower', 'CREATE TABLE new_side ()'),
@@ -132,7 +132,7 @@ export const postgresLinkTroubles: readonly Trouble[] = [
     headline: 'no primary',
     expect: 'no-writes',
     warnings: ['database/no-active', 'link/cut', 'node/away'],
-    claims: [proposesUpToDateStandby],
+    claims: [proposesUpToDateStandbyClaim],
     sequel: [
       { on: 'follower', do: 'promote', refused: 'Data would be lost' },
       { on: 'other', do: 'promote' },

@@ -61,10 +61,9 @@ export interface DiagramRow {
 /** A connection between two boxes in the diagram. */
 export interface DiagramLine {
   readonly id: string;
-  /** The ids of the boxes at the two ends. */
   readonly from: string;
   readonly to: string;
-  /** Ids of the ports at `from` and `to`. */
+  /** The ids of the ports at the two ends, in the order of the boxes. */
   readonly ports: readonly [string, string];
   readonly name: string;
   readonly address: string;
@@ -82,7 +81,6 @@ export interface DiagramLine {
 /** What the diagram highlights: the trace, the search results and the selection. */
 export interface DiagramHighlights {
   readonly trace: PacketTrace | null;
-  /** The ids of the search results. */
   readonly found: readonly string[];
   readonly selected: string | null;
 }
@@ -93,8 +91,8 @@ export interface DiagramHighlights {
  */
 export const maxPortRows = 6;
 
-/** The network and its highlights, as the functions below need them. `found` has the ids of the search results. */
-interface Context {
+/** The network and its highlights, as the functions below need them. */
+interface DiagramContext {
   readonly network: IndexedNetwork;
   readonly hops: readonly (TraceHop & DiagramHop)[];
   readonly found: ReadonlySet<string>;
@@ -103,34 +101,35 @@ interface Context {
 
 /**
  * Builds the diagram of a network: a box for each switch and router, a line for each connection, and the other ports as
- * rows of their box. The switch or router that has a port is called its owner.
- * A packet trace has outbound hops and reply hops, numbered in one sequence. All outbound hops are marked. Of the
- * reply, only the hop at which it stops is marked.
+ * rows of their box. The switch or router that has a port is called its owner. A packet trace has outbound hops and
+ * reply hops, numbered in one sequence. All outbound hops are marked. Of the reply, only the hop at which it stops is
+ * marked.
  */
 export function buildNetworkDiagram(
   network: IndexedNetwork,
   { trace, found, selected }: DiagramHighlights,
 ): NetworkDiagram {
-  const { hops: outbound = [], answer: reply = [] } = trace ?? {};
-  const hops = [...outbound, ...reply].flatMap((hop, index): (TraceHop & DiagramHop)[] => {
-    const isReply = index >= outbound.length;
-    return isReply && hop !== findStoppingHop(reply) ? [] : [{ ...hop, number: index + 1, isReply }];
+  const { hops: outboundHops = [], answer: replyHops = [] } = trace ?? {};
+  const hops = [...outboundHops, ...replyHops].flatMap((hop, index): (TraceHop & DiagramHop)[] => {
+    const isReply = index >= outboundHops.length;
+    const isMarked = !isReply || hop === findStoppingHop(replyHops);
+    return isMarked ? [{ ...hop, number: index + 1, isReply }] : [];
   });
   const context = { network, hops, found: new Set(found), selected };
   return {
     boxes: [
-      ...network.routers.map((one) => buildRouterBox(context, one)),
-      ...network.switches.map((one) => buildSwitchBox(context, one)),
+      ...network.routers.map((router) => buildRouterBox(context, router)),
+      ...network.switches.map((logicalSwitch) => buildSwitchBox(context, logicalSwitch)),
     ],
-    lines: network.connections.map((one) => buildLine(context, one)),
+    lines: network.connections.map((connection) => buildLine(context, connection)),
   };
 }
 
 /**
- * Finds the trace's hop at an object. A packet can pass a switch or router twice, so a hop that drops it or is unknown
- * is preferred.
+ * Finds the trace's hop at an object. A packet can pass a switch or router twice. A hop at which it is dropped, or
+ * whose result is unknown, is then preferred.
  */
-function findHop({ hops }: Context, id: string) {
+function findHop({ hops }: DiagramContext, id: string) {
   const objectHops = hops.filter((hop) => hop.id === id);
   return objectHops.find(({ state }) => state === 'dropped' || state === 'unknown') ?? objectHops[0] ?? null;
 }
@@ -149,7 +148,7 @@ const buildSummaryRow = (icon: NetworkIconName, name: string, status: NetworkObj
 const isGateway = (end: OwnedPort | undefined) => end?.kind === 'router' && end.port.gateways.length > 0;
 
 /** Builds a switch's box. The detail text is the first subnet, e.g. `10.0.0.0/24 +2` if there are two more. */
-function buildSwitchBox(context: Context, owner: LogicalSwitch): DiagramBox {
+function buildSwitchBox(context: DiagramContext, owner: LogicalSwitch): DiagramBox {
   const { network, found } = context;
   const [subnet, ...otherSubnets] = owner.subnets;
   const isRouted = owner.ports.some(({ id }) => network.peers.get(id)?.kind === 'router');
@@ -167,14 +166,14 @@ function buildSwitchBox(context: Context, owner: LogicalSwitch): DiagramBox {
   };
 }
 
-/** Builds a router's box. `pinnedTo` is the only chassis on which the router runs, or null for a distributed router. */
-function buildRouterBox(context: Context, owner: LogicalRouter): DiagramBox {
+/** Builds a router's box. A router is either distributed, or pinned to one chassis. */
+function buildRouterBox(context: DiagramContext, owner: LogicalRouter): DiagramBox {
   const { pinnedTo, enabled, routes, nat } = owner;
-  const node = pinnedTo === null ? null : getChassisLabel(pinnedTo);
+  const pinnedNode = pinnedTo === null ? null : getChassisLabel(pinnedTo);
   const formatPinnedNode = (name: string) => (pinnedTo?.runs === true ? words.on(name) : networkWords.isDown(name));
   const detailParts = [
     enabled ? '' : networkWords.states.disabled,
-    node === null ? '' : formatPinnedNode(node),
+    pinnedNode === null ? '' : formatPinnedNode(pinnedNode),
     networkWords.ports(owner.ports.length),
     routes.length === 0 ? '' : words.routes(routes.length),
     nat.length === 0 ? '' : words.nat(nat.length),
@@ -199,7 +198,7 @@ function buildRouterBox(context: Context, owner: LogicalRouter): DiagramBox {
  * Builds a switch's summary row of rules. It names the ACL that allowed or dropped the traced packet, if there is one.
  * Otherwise it counts the ACLs and load balancers. Returns no row if the switch has neither.
  */
-function buildRuleRows(context: Context, { id, acls, loadBalancers }: LogicalSwitch): readonly DiagramRow[] {
+function buildRuleRows(context: DiagramContext, { id, acls, loadBalancers }: LogicalSwitch): readonly DiagramRow[] {
   const counts = [
     ...(acls.length === 0 ? [] : [words.acls(acls.length)]),
     ...(loadBalancers.length === 0 ? [] : [words.balancers(loadBalancers.length)]),
@@ -228,29 +227,29 @@ function buildRuleRows(context: Context, { id, acls, loadBalancers }: LogicalSwi
  * selected ports are always shown. Search matches and then faulty ports fill the remaining places, and the other ports
  * share one summary row.
  */
-function buildPortRows(context: Context, allPorts: readonly OwnedPort[]): readonly DiagramRow[] {
+function buildPortRows(context: DiagramContext, allPorts: readonly OwnedPort[]): readonly DiagramRow[] {
   const ports = allPorts.filter(({ port }) => !context.network.peers.has(port.id));
-  const rows = ports.map((one) => buildPortRow(context, one));
+  const rows = ports.map((port) => buildPortRow(context, port));
   if (rows.length <= maxPortRows) return rows;
   const shownRows = new Set(rows.filter(({ id, hop }) => hop !== null || id === context.selected));
-  const candidateRows = [
+  const preferredRows = [
     ...rows.filter(({ isSearchMatch }) => isSearchMatch),
     ...rows.filter(({ status }) => status.tone === 'fault'),
   ];
-  for (const row of candidateRows) if (shownRows.size < maxPortRows) shownRows.add(row);
+  for (const row of preferredRows) if (shownRows.size < maxPortRows) shownRows.add(row);
   const shownIds = new Set([...shownRows].map(({ id }) => id));
   const hiddenPorts = ports.filter(({ port }) => !shownIds.has(port.id));
   const name = shownRows.size === 0 ? networkWords.ports(hiddenPorts.length) : words.morePorts(hiddenPorts.length);
   const hiddenSwitchPorts = hiddenPorts.flatMap(({ kind, port }) => (kind === 'switch' ? port : []));
   const hiddenPortsRow = buildSummaryRow('more', name, summarisePortProblems(hiddenSwitchPorts));
   const isSearchMatch = hiddenPorts.some(({ port }) => context.found.has(port.id));
-  const lastRow: DiagramRow = { ...hiddenPortsRow, isSearchMatch };
-  return [...rows.filter((row) => shownRows.has(row)), ...(hiddenPorts.length === 0 ? [] : [lastRow])];
+  const summaryRow: DiagramRow = { ...hiddenPortsRow, isSearchMatch };
+  return [...rows.filter((row) => shownRows.has(row)), ...(hiddenPorts.length === 0 ? [] : [summaryRow])];
 }
 
-function buildPortRow(context: Context, owned: OwnedPort): DiagramRow {
-  const { kind, port } = owned;
-  const status = getPortStatus(context.network, owned);
+function buildPortRow(context: DiagramContext, ownedPort: OwnedPort): DiagramRow {
+  const { kind, port } = ownedPort;
+  const status = getPortStatus(context.network, ownedPort);
   const isUplink = kind === 'switch' && port.type === 'localnet';
   // An uplink shows the name of its physical network instead of an address.
   let addresses = kind === 'router' ? port.networks : port.ips;
@@ -271,11 +270,11 @@ function buildPortRow(context: Context, owned: OwnedPort): DiagramRow {
  * Builds the line between the connected ports `a` and `b`. Its label has the addresses of the router ports among them,
  * without prefix lengths. It has a status only if a port is disabled or is a gateway.
  */
-function buildLine({ network, hops, found }: Context, { id, a, b }: PortConnection): DiagramLine {
+function buildLine({ network, hops, found }: DiagramContext, { id, a, b }: PortConnection): DiagramLine {
   const routerPorts = [a, b].flatMap((end) => (end.kind === 'router' ? end.port : []));
-  const gateway = routerPorts.find(({ gateways }) => gateways.length > 0);
+  const gatewayPort = routerPorts.find(({ gateways }) => gateways.length > 0);
   const disabledStatus = { text: networkWords.states.disabled, tone: 'fault' } as const;
-  const gatewayStatus = gateway === undefined ? null : getGatewayStatus(network, gateway);
+  const gatewayStatus = gatewayPort === undefined ? null : getGatewayStatus(network, gatewayPort);
   const status = [a, b].some(isPortDisabled) ? disabledStatus : gatewayStatus;
   const addresses = routerPorts.flatMap(({ networks }) => networks[0]?.replace(/\/\d+$/, '') ?? []);
   const findLeavingHopNumber = ({ owner, port }: OwnedPort) =>
@@ -290,7 +289,7 @@ function buildLine({ network, hops, found }: Context, { id, a, b }: PortConnecti
     status,
     statusTexts: [
       ...(status === null ? [] : [status.text]),
-      ...(gateway?.gateways.map((chassis) => networkWords.gatewayOn(getChassisLabel(chassis))) ?? []),
+      ...(gatewayPort?.gateways.map((chassis) => networkWords.gatewayOn(getChassisLabel(chassis))) ?? []),
     ],
     leavingHopNumbers: [findLeavingHopNumber(a), findLeavingHopNumber(b)],
     isSearchMatch: found.has(a.port.id) || found.has(b.port.id),

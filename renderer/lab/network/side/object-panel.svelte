@@ -124,7 +124,7 @@
   {#if isPort}{@render details()}{/if}
   {#each buildNetworkTables(shownNetwork, object) as table, index (`${index} ${table.title} ${table.note}`)}<Table
       {table}
-      hops={traceHops}
+      {traceHops}
     />{/each}
   {#if isLive && commandNode !== undefined}
     <TryCommands

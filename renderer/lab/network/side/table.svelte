@@ -13,10 +13,9 @@
    */
   interface Props {
     table: NetworkTable;
-    /** The hops of the traced packet. */
-    hops: readonly TraceHop[];
+    traceHops: readonly TraceHop[];
   }
-  let { table, hops }: Props = $props();
+  let { table, traceHops }: Props = $props();
 
   /**
    * The number of rows shown until the user asks for all, so that the tables below stay within reach. Marked rows are
@@ -26,31 +25,33 @@
   const network = getNetwork();
   const words = networkWords.side;
   let showsAll = $state(false);
-  const rows = $derived(
-    table.rows.filter((row, index) => showsAll || index < collapsedRowCount || getRowTraceMark(row, hops) !== null),
+  const visibleRows = $derived(
+    table.rows.filter(
+      (row, index) => showsAll || index < collapsedRowCount || getRowTraceMark(row, traceHops) !== null,
+    ),
   );
 </script>
 
-{#snippet content(row: NetworkTableRow)}
-  {@const mark = getRowTraceMark(row, hops)}
+{#snippet rowContent(row: NetworkTableRow)}
+  {@const traceMark = getRowTraceMark(row, traceHops)}
   {#each row.cells.filter(({ text }) => text !== '') as { text, tone = 'plain' }, index (index)}
     <span class="cell {tone}"><WholeWords {text} /></span>
   {/each}
   {#if row.secondLine !== undefined}<code class="below"><WholeWords text={row.secondLine} /></code>{/if}
-  {#if mark !== null}<small class="below">{words[mark]}</small>{/if}
+  {#if traceMark !== null}<small class="below">{words[traceMark]}</small>{/if}
 {/snippet}
 
 <Section title={table.title} note={table.note ?? ''}>
   <ul>
-    {#each rows as row, index (index)}
-      {@const { selectsId } = row}
-      <li class={getRowTraceMark(row, hops)}>
-        {#if selectsId === undefined}<div>{@render content(row)}</div>
-        {:else}<button onclick={() => network.select(selectsId)}>{@render content(row)}</button>{/if}
+    {#each visibleRows as row, index (index)}
+      {@const { selectsId: linkedObjectId } = row}
+      <li class={getRowTraceMark(row, traceHops)}>
+        {#if linkedObjectId === undefined}<div>{@render rowContent(row)}</div>
+        {:else}<button onclick={() => network.select(linkedObjectId)}>{@render rowContent(row)}</button>{/if}
       </li>
     {/each}
   </ul>
-  {#if rows.length < table.rows.length}
+  {#if visibleRows.length < table.rows.length}
     <Button small onclick={() => (showsAll = true)}>{words.showAll(table.rows.length)}</Button>
   {/if}
 </Section>

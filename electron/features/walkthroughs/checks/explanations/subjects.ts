@@ -9,8 +9,8 @@ export type DatabaseInFacts = LabFacts['databases'][number];
 export const getOwningDatabase = ({ owners }: ViewLocation): DatabaseInFacts => owners[0] as unknown as DatabaseInFacts;
 
 /**
- * Returns the name of a database for use in a sentence: `OVN NB`, `PostgreSQL`, or `the database` if its short name
- * only makes sense on a card.
+ * Returns the name of a database for use in a sentence, e.g. `OVN NB` or `PostgreSQL`. A title that ends in "database"
+ * gives `the database`, and one that ends in "cluster" gets an article.
  */
 export function describeDatabaseName({ title, short }: DatabaseInFacts): string {
   // oxlint-disable-next-line quorate/own-words -- only chooses an article, also for the titles in recipes of users
@@ -19,19 +19,17 @@ export function describeDatabaseName({ title, short }: DatabaseInFacts): string 
   return isCluster ? `the ${title}` : short;
 }
 
-/**
- * Returns the product's terms for the replica that accepts writes (`first`, plural `firsts`) and for the others
- * (`other`).
- */
+/** Returns the product's nouns for the replica that accepts writes, and for the others. */
 export function getRoleNouns(database: DatabaseInFacts) {
   const { leader, leaders, follower } = database.traits.words;
-  const other = hasVotes(database) ? 'stand-by' : follower;
-  // If the product defines a plural (`leaders`), its word for the leader is a noun, such as `primary`. Otherwise the
-  // word is an adjective, such as `active`, and needs `server`. Under a failover manager (`promotedBy`), the adjective
-  // is `promoted`.
-  if (leaders !== undefined) return { first: leader, firsts: leaders, other };
-  const first = `${database.promotedBy === undefined ? leader : 'promoted'} server`;
-  return { first, firsts: `${first}s`, other };
+  const followerNoun = hasVotes(database) ? 'stand-by' : follower;
+  const isLeaderNoun = leaders !== undefined;
+  // The product's word for the leader is a noun (`primary`) if it has a plural. Otherwise it is an adjective
+  // (`active`), and needs `server`.
+  if (isLeaderNoun) return { first: leader, firsts: leaders, other: followerNoun };
+  const hasFailoverManager = database.promotedBy !== undefined;
+  const leaderNoun = `${hasFailoverManager ? 'promoted' : leader} server`;
+  return { first: leaderNoun, firsts: `${leaderNoun}s`, other: followerNoun };
 }
 
 /** Returns the name of a list item as the user knows it. */
@@ -41,7 +39,7 @@ export const getItemDisplayName = (item: ViewItem | undefined): string =>
     : String(item['name'] ?? item['node'] ?? item['label'] ?? listItemNames(item)[0] ?? '');
 
 /** The singular and plural nouns for the items of each list, by field path. */
-export const listNouns: Readonly<Record<string, readonly [one: string, many: string]>> = {
+export const listNouns: Readonly<Record<string, readonly [singular: string, plural: string]>> = {
   nodes: ['node', 'nodes'],
   'nodes.services': ['service', 'services'],
   tunnels: ['tunnel', 'tunnels'],
@@ -65,14 +63,14 @@ export const listNouns: Readonly<Record<string, readonly [one: string, many: str
 };
 
 /** Returns the singular and plural nouns for the items of a list. A list without its own nouns is called by its key. */
-export function getListNouns(list: string): readonly [one: string, many: string] {
-  const key = list.split('.').at(-1) ?? '';
-  return listNouns[list] ?? [`entry in "${key}"`, `entries in "${key}"`];
+export function getListNouns(listPath: string): readonly [singular: string, plural: string] {
+  const key = listPath.split('.').at(-1) ?? '';
+  return listNouns[listPath] ?? [`entry in "${key}"`, `entries in "${key}"`];
 }
 
 /**
  * Describes the item that owns a field, as the subject of a sentence in a check's message, e.g. `the logical port vm1`.
- * `owners` are the list items along the field's path, e.g. a database and then one of its replicas.
+ * A field has two owners if its path passes through two lists, e.g. a database and then one of its replicas.
  */
 export function describeFieldOwner(location: ViewLocation): string {
   const { field, owners } = location;
@@ -83,7 +81,8 @@ export function describeFieldOwner(location: ViewLocation): string {
     const name = describeDatabaseName(getOwningDatabase(location));
     if (innerItem === undefined || list !== 'replicas') return name;
     // `OVN NB on node-1` names a server well, but `the database on node-1` would not.
-    return name.startsWith('the ')
+    const isGenericName = name.startsWith('the ');
+    return isGenericName
       ? `the server on ${getItemDisplayName(innerItem)}`
       : `${name} on ${getItemDisplayName(innerItem)}`;
   }
@@ -106,5 +105,5 @@ export const toCheckSentence = (phrase: string): string =>
   `${phrase.replace(/^(?:the|there|no|none)(?= )/, (word) => `${word.charAt(0).toUpperCase()}${word.slice(1)}`)}.`;
 
 /** Formats a count with its noun, e.g. `1 port` or `no ports`. */
-export const formatCountOrNone = (number: unknown, one: string, many = `${one}s`): string =>
-  `${number === 0 ? 'no' : String(number)} ${number === 1 ? one : many}`;
+export const formatCountOrNone = (count: unknown, singular: string, pluralNoun = `${singular}s`): string =>
+  `${count === 0 ? 'no' : String(count)} ${count === 1 ? singular : pluralNoun}`;

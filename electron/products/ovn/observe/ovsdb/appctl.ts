@@ -4,8 +4,12 @@ import type { ObservedOvnDatabase } from './database-server.ts';
  * Formats a command for a database server as a user would type it in the node, e.g. `ovn-appctl -t
  * /var/run/ovn/ovnnb_db.ctl cluster/kick OVN_Northbound 44a2`.
  */
-export function formatAppctlCommand(database: ObservedOvnDatabase, verb: string, ...args: readonly string[]): string {
-  return [formatAppctlPrefix(database), verb, database.name, ...args].join(' ');
+export function formatAppctlCommand(
+  database: ObservedOvnDatabase,
+  subcommand: string,
+  ...args: readonly string[]
+): string {
+  return [formatAppctlPrefix(database), subcommand, database.name, ...args].join(' ');
 }
 
 /** Formats the command that restarts a database server: the server exits, and its supervisor starts it again. */
@@ -19,14 +23,23 @@ export function formatSyncStatusCommand(database: ObservedOvnDatabase): string {
 }
 
 /** Formats the start of every `ovn-appctl` command for a database server. */
-export function formatAppctlPrefix({ appctl: program = 'ovn-appctl', ctl }: ObservedOvnDatabase): string {
-  return `${program} -t ${ctl}`;
+export function formatAppctlPrefix({
+  appctl: appctlProgram = 'ovn-appctl',
+  ctl: controlSocket,
+}: ObservedOvnDatabase): string {
+  return `${appctlProgram} -t ${controlSocket}`;
 }
 
 /**
  * Formats an `ovn-nbctl` or `ovn-sbctl` command that uses the server's Unix socket, which works even while clients
  * cannot connect over the network.
  */
-export function formatLocalCtlCommand({ id, appctl: program = 'ovn-appctl', socket }: ObservedOvnDatabase): string {
-  return `${program.replace(/appctl$/, `${id}ctl`)} --db=unix:${socket} --no-leader-only`;
+export function formatLocalCtlCommand({
+  id,
+  appctl: appctlProgram = 'ovn-appctl',
+  socket,
+}: ObservedOvnDatabase): string {
+  // E.g. `ovn-appctl` becomes `ovn-nbctl` for the database with the id `nb`.
+  const ctlProgram = appctlProgram.replace(/appctl$/, `${id}ctl`);
+  return `${ctlProgram} --db=unix:${socket} --no-leader-only`;
 }

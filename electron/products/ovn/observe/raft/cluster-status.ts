@@ -21,7 +21,7 @@ export interface ClusterStatus {
   /** The leader as printed: a short id, `self` or `unknown`. */
   readonly leader: string | null;
   readonly vote: string | null;
-  /** The election timer in milliseconds. */
+  /** In milliseconds. */
   readonly electionTimer: number | null;
   /** The milliseconds since the server won its election, or null if it is not the leader. */
   readonly ledFor: number | null;
@@ -61,7 +61,7 @@ const withoutTimes = (status: ClusterStatus): string =>
  * Matches an indented line such as `03a5 (03a5 at tcp:172.28.31.11:6643) next_index=9 match_index=8 last msg 200 ms
  * ago`.
  */
-const serverLine = /^ {4}([0-9a-f]{4}) \([0-9a-f]{4} at ([^)]+)\)(.*)/;
+const serverLinePattern = /^ {4}([0-9a-f]{4}) \([0-9a-f]{4} at ([^)]+)\)(.*)/;
 
 /**
  * Parses the output of `cluster/status`. Its lines differ between releases and roles (a leader of OVS 3.5 has no
@@ -73,8 +73,9 @@ export function parseRaftClusterStatus(text: string): ClusterStatus {
   const lines = text.split('\n');
   const fields = new Map<string, string>();
   for (const line of lines) {
-    const colon = line.indexOf(': ');
-    if (colon > 0 && !line.startsWith(' ')) fields.set(line.slice(0, colon), line.slice(colon + 2).trim());
+    const colonIndex = line.indexOf(': ');
+    if (colonIndex > 0 && !line.startsWith(' '))
+      fields.set(line.slice(0, colonIndex), line.slice(colonIndex + 2).trim());
   }
   const serverId = lines[0]?.trim() ?? '';
   if (!/^[0-9a-f]{4}$/.test(serverId) || !fields.has('Role'))
@@ -100,7 +101,7 @@ export function parseRaftClusterStatus(text: string): ClusterStatus {
     notCommitted: integerField('Entries not yet committed'),
     connections: (field('Connections') ?? '').split(' ').filter((token) => token !== ''),
     servers: lines.flatMap((line) => {
-      const [, id, address, rest = ''] = serverLine.exec(line) ?? [];
+      const [, id, address, rest = ''] = serverLinePattern.exec(line) ?? [];
       if (id === undefined || address === undefined) return [];
       return [
         {
