@@ -51,7 +51,7 @@
   </div>
   <div class="state">
     <div class="headline"><Mark kind={row.mark} /><b class="cut" title={row.headline}>{row.headline}</b></div>
-    <span class="note sub t12" title={status.note.replaceAll('`', '')}><RichText advice text={status.note} /></span>
+    <span class="note sub t12" title={status.note.replaceAll('`', '')}><RichText isAdvice text={status.note} /></span>
   </div>
   <div class="buttons row">
     {#if isCard && row.help.do !== 'open'}

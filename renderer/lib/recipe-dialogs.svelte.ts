@@ -23,15 +23,15 @@ export class RecipeDialogs {
    * Opens the dialog. Resolves to true if the user approves the recipe, and to false after Cancel, or if another review
    * has replaced this one.
    */
-  review(asked: RecipeReviewRequest): Promise<boolean> {
+  review(request: RecipeReviewRequest): Promise<boolean> {
     this.#resolveReview(false);
-    this.#request = asked;
+    this.#request = request;
     return new Promise((resolve) => (this.#resolveReview = resolve));
   }
 
-  /** Closes the dialog with the user's decision. Does nothing if another review has replaced this one. */
-  close(asked: RecipeReviewRequest, isApproved: boolean): void {
-    if (asked !== this.#request) return;
+  /** Closes the dialog with the user's decision. Does nothing if another review has replaced this request. */
+  close(request: RecipeReviewRequest, isApproved: boolean): void {
+    if (request !== this.#request) return;
     this.#request = null;
     this.#resolveReview(isApproved);
   }

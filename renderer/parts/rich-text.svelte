@@ -12,17 +12,17 @@
      * Whether the text is Quorate's own advice, in which case the `quorate` commands in it become buttons. Never set it
      * for text that quotes a file or a command's output.
      */
-    advice?: boolean;
+    isAdvice?: boolean;
     /** The commands that already have a button nearby. They are shown by name, without a second button. */
-    offered?: readonly string[];
+    commandsWithButton?: readonly string[];
   }
-  let { text, advice = false, offered = [] }: Props = $props();
+  let { text, isAdvice = false, commandsWithButton = [] }: Props = $props();
 </script>
 
 {#each splitCodeSpans(text) as piece, index (index)}{@const remedyCommand =
-    advice && piece.code ? parseRemedyCommand(piece.text) : null}{#if remedyCommand !== null}<RemedyLink
+    isAdvice && piece.code ? parseRemedyCommand(piece.text) : null}{#if remedyCommand !== null}<RemedyLink
       {...remedyCommand}
-      isName={offered.includes(piece.text)}
+      isName={commandsWithButton.includes(piece.text)}
     />{:else if piece.code}<code><Unbroken text={piece.text} /></code>{:else}<Unbroken text={piece.text} />{/if}{/each}
 
 <style>

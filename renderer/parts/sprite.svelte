@@ -122,7 +122,7 @@
   <symbol id="g-none" viewBox="0 0 16 16">
     <path fill="none" stroke="currentColor" stroke-width="1.75" stroke-linecap="round" d="M4.5 8h7" />
   </symbol>
-  <!-- Verdict marks -->
+  <!-- Status marks, 16 x 16, e.g. for the headline. -->
   <symbol id="m-ok" viewBox="0 0 16 16">
     <path
       fill="none"
@@ -172,7 +172,7 @@
   <symbol id="m-stopped" viewBox="0 0 16 16">
     <rect x="3" y="3" width="10" height="10" rx="1.5" fill="none" stroke="currentColor" stroke-width="1.5" />
   </symbol>
-  <!-- Quorate's logo: two of three arcs are solid, and the tail is the line that a quorum must pass. -->
+  <!-- Quorate's logo: a Q whose ring consists of three arcs. Two of them are solid, as a quorum. -->
   <symbol id="quorate" viewBox="0 0 24 24">
     <g fill="none" stroke="currentColor" stroke-width="3.5" stroke-linecap="butt">
       <path d="M12.9 3.05A9 9 0 0 1 20.25 15.5" /><path d="M11.1 3.05A9 9 0 0 0 3.75 15.5" /><path

@@ -4,14 +4,14 @@ import { words } from '../lib/words.ts';
 
 /** After confirmation, removes one of the user's own recipes from the list of recipes. */
 export async function confirmAndRemoveRecipe(shell: Shell, { kind: name, title }: RecipeCard): Promise<void> {
-  const labs = (shell.stores.labs ?? []).filter(({ recipe }) => recipe === name).map((lab) => lab.name);
-  const agreed = await shell.questions.ask({
+  const labsOfRecipe = (shell.stores.labs ?? []).filter(({ recipe }) => recipe === name).map((lab) => lab.name);
+  const isConfirmed = await shell.questions.ask({
     title: words.recipe.removeQuestion(title),
     lead: words.recipe.removeLead,
-    ...(labs.length === 0 ? {} : { note: words.recipe.labsKept(labs) }),
+    ...(labsOfRecipe.length === 0 ? {} : { note: words.recipe.labsKept(labsOfRecipe) }),
     cancelTitle: words.common.cancel,
     confirmTitle: words.recipe.removeGo(name),
     danger: true,
   });
-  if (agreed) await shell.attempt(shell.client.call('recipe.remove', { name }));
+  if (isConfirmed) await shell.attempt(shell.client.call('recipe.remove', { name }));
 }

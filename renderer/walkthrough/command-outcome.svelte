@@ -38,7 +38,7 @@
 
 {#if notes.length > 0 || view.output !== ''}
   <div class="outcome">
-    {#each notes as note, index (index)}<p><RichText text={note} advice={note === view.note} /></p>{/each}
+    {#each notes as note, index (index)}<p><RichText text={note} isAdvice={note === view.note} /></p>{/each}
     {#if view.output !== ''}<Output text={view.output} />{/if}
     {#if isStuck}
       <div class="ways">

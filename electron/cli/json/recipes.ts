@@ -8,11 +8,10 @@ import { fromModelKey, type JsonKeys } from '../../core/public-json/keys.ts';
 import { recipeVersionKeys } from './labs.ts';
 import { failureKeys } from './runs.ts';
 
-/**
- * The keys that `--json` prints for a setting. Each table in this file maps a public key to its type: `[…]` is a list,
- * `flag` is a key that is either true or absent, and `fromModelKey` reads the value from a key with another name in the
- * internal model.
- */
+// Each table here maps a key that `--json` prints to its type. `[…]` is a list, and a `flag` is either true or absent.
+// `fromModelKey` reads the value from a key that has another name in the internal model.
+
+/** The keys that `--json` prints for a parameter, i.e. a setting of a recipe or an option of an action. */
 const parameterKeys: JsonKeys<Parameter, Json.Parameter> = {
   key: 'text',
   title: 'text',
@@ -30,9 +29,7 @@ const parameterKeys: JsonKeys<Parameter, Json.Parameter> = {
 
 const settingConditionKeys: JsonKeys<SettingCondition, Json.Where> = { setting: 'text', is: 'value' };
 
-/**
- * The keys that `--json` prints for an action of a recipe, with the type of each. Other keys of the model are left out.
- */
+/** The keys that `--json` prints for an action of a recipe. */
 export const actionKeys: JsonKeys<ActionInfo, Json.Action> = {
   id: 'text',
   title: 'text',
@@ -48,7 +45,7 @@ export const actionKeys: JsonKeys<ActionInfo, Json.Action> = {
   where: settingConditionKeys,
 };
 
-/** The public JSON keys of a recipe, with its settings and actions. */
+/** The keys that `--json` prints for a recipe, with its settings and actions. */
 export const recipeKeys: JsonKeys<RecipeCard, Json.Recipe> = {
   kind: 'text',
   title: 'text',

@@ -37,16 +37,9 @@ import { getRecoveryAdvice, findResumedRecovery, withRecoveryRecord } from './re
 import { endReplacements } from './snapshots/replaced-disks.ts';
 
 /**
- * Creates the plan (`RunPlan`) for each kind of run, from the lab's current objects in the engine and, where needed, a
- * fresh view of the lab.
- *
- * Besides its steps, a plan has hooks that the run calls:
- * - `replan` plans the remaining steps again, for a retry or after a subnet conflict.
- * - `onNodesRunning` is called as soon as new nodes are running, to store records on them.
- * - `onDone` is called when all steps are done.
- * - `closeTerminals` closes the terminals that the run makes unusable, and returns their number.
- *
- * A plan's `found` lists the lab's nodes and networks at the time of planning.
+ * Creates the plan for each kind of run, from the lab's current objects in the engine and, where needed, a fresh view
+ * of the lab. Besides its steps, a plan has hooks that the run calls. The hook `replan` plans the remaining steps
+ * again, when the user retries or after a subnet conflict.
  */
 export class RunPlanner {
   constructor(
@@ -63,17 +56,18 @@ export class RunPlanner {
     const lab = request.name;
     const recipe = getLabRecipe(this.deps.recipes, request);
     const subnetsToAvoid: string[] = [];
-    const roles = listNetworkRoles(recipe, request);
-    // `planFinishSteps` collects the existing volumes that it reuses here, so that a later retry does not empty them.
+    const networkRoles = listNetworkRoles(recipe, request);
+    // `planFinishSteps` adds the existing volumes that it reuses to this set, so that a later retry does not empty
+    // them.
     const reusedVolumes = new Set<string>();
     const planWithFreeSubnets = async () => {
-      const [subnets, tags] = await Promise.all([
-        this.subnets.choose(lab, roles, subnetsToAvoid),
+      const [subnets, imageTags] = await Promise.all([
+        this.subnets.choose(lab, networkRoles, subnetsToAvoid),
         resolveImageTags(this.deps.images, recipe, request),
       ]);
-      return recipe.deploy({ ...emptyLab, request, subnets, ...tags });
+      return recipe.deploy({ ...emptyLab, request, subnets, ...imageTags });
     };
-    // `subnetConflict` is null if the user retries.
+    // If no subnet conflict is given, the user has asked for a retry.
     const replan = async (subnetConflict: LabError | null) => {
       const previousSubnets = this.subnets.getReserved(lab);
       if (subnetConflict !== null && previousSubnets.length > 0) await this.subnets.waitUntilListed(previousSubnets);
@@ -87,7 +81,7 @@ export class RunPlanner {
       subnetsToAvoid.push(...previousSubnets);
       return planWithFreeSubnets();
     };
-    const followUpFields = this.#buildFollowUpFields(request, 0, createFollowUpList(request));
+    const followUpFields = this.#buildFollowUpFields(request, /* firstIndex */ 0, createFollowUpList(request));
     return {
       kind: 'deploy',
       lab,
@@ -102,9 +96,9 @@ export class RunPlanner {
 
   /**
    * Plans the completion of a partly deployed lab; see `recovery/finish.ts`.
-   * @param from the number of the follow-up action to continue with, starting at 1
+   * @param firstFollowUpNumber the follow-up action to continue with, counted from 1
    */
-  async finish(lab: string, from?: number): Promise<RunPlan> {
+  async finish(lab: string, firstFollowUpNumber?: number): Promise<RunPlan> {
     await cleanUpInterruptedSnapshots(this.deps.engine, lab);
     refuseAnyCut(lab, await this.deps.engine.list(lab), 'The lab cannot be finished');
     const reusedVolumes = new Set<string>();
@@ -112,7 +106,7 @@ export class RunPlanner {
     const storedFollowUps = await readFollowUps(this.deps, lab);
     const followUpFields = this.#buildFollowUpFields(
       storedFollowUps.request,
-      findFirstFollowUpToRun(storedFollowUps, from),
+      findFirstFollowUpToRun(storedFollowUps, firstFollowUpNumber),
       storedFollowUps,
     );
     return {
@@ -132,52 +126,53 @@ export class RunPlanner {
     return (await readFollowUps(this.deps, lab)).actions;
   }
 
-  /** Builds the fields of a plan that run the follow-up actions (`then`), starting at the zero-based index `from`. */
+  /** Builds the fields of a plan that run the request's follow-up actions, or no fields if it has none. */
   #buildFollowUpFields(
     request: LabRequest,
-    from: number,
+    firstIndex: number,
     storedFollowUps: Pick<FollowUpList, 'actions' | 'seq'>,
   ): Pick<RunPlan, 'followUps' | 'onNodesRunning'> {
-    const { name: lab, then = [] } = request;
-    if (then.length === 0) return {};
+    const { name: lab, then: followUpActions = [] } = request;
+    if (followUpActions.length === 0) return {};
     const planFollowUp = async (index: number) => {
-      const action = then[index];
+      const action = followUpActions[index];
       if (action === undefined) throw new LabError('internal', `There is no action ${index}.`);
-      const steps = await this.#followUpSteps(request, action, index);
+      const steps = await this.#planFollowUpSteps(request, action, index);
       return steps.map((step) => ({ ...step, id: `then-${index + 1}:${step.id}` }));
     };
-    const followUps = new FollowUps(this.deps.engine, lab, from, storedFollowUps, planFollowUp);
+    const followUps = new FollowUps(this.deps.engine, lab, firstIndex, storedFollowUps, planFollowUp);
     return { followUps, onNodesRunning: () => followUps.storeInitialStates() };
   }
 
   /** Plans the steps of one follow-up action. */
-  async #followUpSteps(request: LabRequest, action: NextAction, index: number): Promise<readonly Step[]> {
+  async #planFollowUpSteps(request: LabRequest, action: NextAction, index: number): Promise<readonly Step[]> {
     const { name: lab } = request;
-    if (action.do === memberActions.add.id) return this.#addSteps(lab, getAddedNodeName(request, index));
+    if (action.do === memberActions.add.id) return this.#planJoinSteps(lab, getAddedNodeName(request, index));
     if (action.do === memberActions.remove.id && action.on !== undefined)
-      return this.#removeSteps(lab, { node: action.on, force: action.with['force'] === true });
+      return this.#planRemovalSteps(lab, { node: action.on, force: action.with['force'] === true });
     const [target] = await resolveLabNodeNames(this.deps, { lab, words: action.on === undefined ? [] : [action.on] });
     return (await this.actionSteps(lab, { action: action.do, node: target?.node, settings: action.with })).steps;
   }
 
-  async #addSteps(lab: string, node: string, isSettling = false): Promise<readonly Step[]> {
-    return buildJoinSteps(this.deps, await readLabForJoin(this.deps, lab, isSettling), node);
+  async #planJoinSteps(lab: string, node: string, followsRemoval = false): Promise<readonly Step[]> {
+    return buildJoinSteps(this.deps, await readLabForJoin(this.deps, lab, followsRemoval), node);
   }
 
-  async #removeSteps(lab: string, leaving: RemovalRequest): Promise<readonly Step[]> {
+  async #planRemovalSteps(lab: string, removalRequest: RemovalRequest): Promise<readonly Step[]> {
     const { recipe, ...labState } = await readLab(this.deps, lab);
-    const removal = { ...labState, ...leaving };
-    const steps = checkRemovalAgainstCuts(labState.view, recipe.removeMember(removal), leaving);
+    const removal = { ...labState, ...removalRequest };
+    const steps = checkRemovalAgainstCuts(labState.view, recipe.removeMember(removal), removalRequest);
     return [...foreignVoterGuardSteps(removal), ...steps];
   }
 
   /**
-   * Reads the records that the nodes store about their lab (which follow-up and applied actions have run), since
-   * containers that these steps create will not have them.
+   * Reads the records in which the nodes store which actions of lab files have run, because the containers that these
+   * steps create will lack them.
    * @returns a function that writes the records to the new containers
    */
   async #preserveRecords(lab: string, steps: readonly Step[]): Promise<() => Promise<void>> {
-    if (!steps.some(({ kind }) => kind === 'nodes')) return () => Promise.resolve();
+    const createsContainers = steps.some(({ kind }) => kind === 'nodes');
+    if (!createsContainers) return () => Promise.resolve();
     const { engine } = this.deps;
     const writers = await Promise.all([preserveFollowUpStates(engine, lab), preserveAppliedActions(engine, lab)]);
     return async () => void (await Promise.all(writers.map((write) => write())));
@@ -185,10 +180,10 @@ export class RunPlanner {
 
   /**
    * Plans adding a node to the cluster.
-   * @param isSettling whether a member has just left, so that the cluster may first need time to recover
+   * @param followsRemoval whether a member has just left, so that the cluster may first need time to recover
    */
-  async addMember(lab: string, node: string, isSettling = false): Promise<RunPlan> {
-    const planSteps = () => this.#addSteps(lab, node, isSettling);
+  async addMember(lab: string, node: string, followsRemoval = false): Promise<RunPlan> {
+    const planSteps = () => this.#planJoinSteps(lab, node, followsRemoval);
     const joinSteps = await planSteps();
     return {
       kind: 'add-node',
@@ -203,9 +198,9 @@ export class RunPlanner {
   }
 
   /** Plans removing a node from the cluster. @throws LabError 'input/invalid' if a database would lose its quorum */
-  async removeMember(lab: string, leaving: RemovalRequest): Promise<RunPlan> {
-    const { node } = leaving;
-    const planSteps = () => this.#removeSteps(lab, leaving);
+  async removeMember(lab: string, removalRequest: RemovalRequest): Promise<RunPlan> {
+    const { node } = removalRequest;
+    const planSteps = () => this.#planRemovalSteps(lab, removalRequest);
     return {
       kind: 'remove-node',
       lab,
@@ -217,7 +212,8 @@ export class RunPlanner {
   }
 
   /**
-   * Plans an action of the recipe. If the action is a recovery that was interrupted, the plan resumes it.
+   * Plans an action of the recipe. A recovery is an action that deletes nodes to revive a cluster. If one was
+   * interrupted, the plan resumes it.
    * @throws LabError 'input/*' before anything runs
    */
   async action(lab: string, input: ActionInput): Promise<RunPlan> {
@@ -230,12 +226,11 @@ export class RunPlanner {
     };
     const { title, steps, gaveUp } = await planNow({});
     const replan = async () => {
-      // If an upgrade failed after it had removed a container, the node is missing.
+      // An upgrade that failed after it had removed a container has left that node missing.
       await recreateMissingNodes(this.deps, lab);
       return (await planNow({ isRetry: true })).steps;
     };
     const writeRecords = await this.#preserveRecords(lab, steps);
-    // Terminals stay open, because the nodes stay.
     const plan: RunPlan = {
       kind: 'action',
       lab,
@@ -243,10 +238,11 @@ export class RunPlanner {
       steps,
       replan,
       onNodesRunning: writeRecords,
+      // The terminals stay open, so the count of closed ones is 0.
       closeTerminals: () => 0,
     };
-    // Only a recovery has `gaveUp`, the list of the nodes that it deletes.
-    if (gaveUp === undefined) return plan;
+    const isRecovery = gaveUp !== undefined;
+    if (!isRecovery) return plan;
     return {
       ...plan,
       getFailureAdvice: () => getRecoveryAdvice(this.deps, lab),
@@ -255,7 +251,7 @@ export class RunPlanner {
   }
 
   /**
-   * Returns the warning to confirm before an action, or null; see `RecipeAction.caution`.
+   * Returns the text that the user must confirm before an action, or null; see `RecipeAction.caution`.
    * @throws LabError 'input/*' if the action is not possible now
    */
   async caution(lab: string, input: ActionInput): Promise<string | null> {
@@ -278,23 +274,20 @@ export class RunPlanner {
   ): Promise<{ readonly title: string; readonly steps: readonly Step[]; readonly gaveUp?: readonly string[] }> {
     const { title, action, node, settings } = await this.readAction(lab, input);
     const labState = await this.actionRequest(lab);
-    // If the action brings a node back in a certain role, the title names that role.
-    const role =
+    // If the action makes a node rejoin in a certain role, the title names that role.
+    const rejoinRole =
       labState.view === null || node === null
         ? undefined
         : findRejoinRemedy(labState.view, node, [action.info])?.backAs;
     const request = { ...labState, ...overrides, node, settings };
     return {
-      title: role === undefined || node === null ? title : bringBackTitle(node, role),
+      title: rejoinRole === undefined || node === null ? title : bringBackTitle(node, rejoinRole),
       steps: planAction(action, request),
       ...(action.listDeletedNodes && { gaveUp: action.listDeletedNodes(request) }),
     };
   }
 
-  /**
-   * Reads everything that the plan of an action depends on, apart from the user's input. If the recipe has an image to
-   * upgrade to, the result includes its tag (`nextImage`) and the nodes that have been upgraded.
-   */
+  /** Reads everything that the plan of an action depends on, apart from the user's input. */
   async actionRequest(lab: string): Promise<LabWithRecipe & Omit<ActionRequest, 'node' | 'settings'>> {
     const labState = await readLab(this.deps, lab);
     const { upgradeImage: nextImage, upgradedNodes } = await getLabImages(this.deps, labState.recipe, labState);
@@ -317,9 +310,9 @@ export class RunPlanner {
     lab: string,
     input: ActionInput,
   ): Promise<ReturnType<typeof resolveRecipeAction> & { readonly title: string }> {
-    const found = await this.deps.labs.find(lab);
-    const request = readLabRequest(lab, found);
-    const resolved = resolveRecipeAction(getLabRecipe(this.deps.recipes, request, found), found, input);
+    const resources = await this.deps.labs.find(lab);
+    const request = readLabRequest(lab, resources);
+    const resolved = resolveRecipeAction(getLabRecipe(this.deps.recipes, request, resources), resources, input);
     const { action, node, settings } = resolved;
     action.check?.({ request, settings });
     return { ...resolved, title: actionTitle(action.info, node) };

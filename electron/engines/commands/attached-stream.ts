@@ -34,29 +34,31 @@ export class AttachedStream implements AttachedProcess {
 
   constructor(
     private readonly socket: Duplex,
-    tty: boolean,
+    isTty: boolean,
     private readonly control: StreamControl,
   ) {
     const demux = new StreamDemultiplexer((stream, bytes) => this.deliver(stream, bytes));
-    socket.on('data', (chunk: Buffer) => (tty ? this.deliver('stdout', chunk) : demux.feed(chunk)));
+    socket.on('data', (chunk: Buffer) => (isTty ? this.deliver('stdout', chunk) : demux.feed(chunk)));
     socket.on('error', () => socket.destroy());
     socket.once('close', () => void this.finish());
   }
 
-  write(bytes: Uint8Array, sent?: () => void): void {
-    if (this.socket.writable) this.socket.write(bytes, () => sent?.());
-    else sent?.();
+  write(bytes: Uint8Array, onSent?: () => void): void {
+    if (this.socket.writable) this.socket.write(bytes, () => onSent?.());
+    else onSent?.();
   }
 
   endInput(): void {
     if (this.socket.writable) this.socket.end();
   }
 
+  /** Adds a listener for stdout. */
   onData(listener: Listener): void {
     this.listeners.stdout.push(listener);
     this.flush();
   }
 
+  /** Adds a listener for stderr. */
   onError(listener: Listener): void {
     this.listeners.stderr.push(listener);
     this.flush();

@@ -8,7 +8,7 @@ export interface DockerContext {
   readonly name: string;
   /** E.g. `unix:///run/user/1000/docker.sock` or `ssh://me@far`; undefined if the context has no Docker endpoint. */
   readonly url: string | undefined;
-  /** Folder with its certificates; undefined if it has none. */
+  /** The folder with its certificates; undefined if it has none. */
   readonly certificates?: string | undefined;
   readonly skipVerify: boolean;
 }
@@ -27,24 +27,24 @@ export async function getCurrentDockerContext(host: HostEnvironment): Promise<st
  * Reads all Docker contexts except `default`, sorted by name. Each is stored in `contexts/meta/<sha256 of its name>/`.
  */
 export async function readDockerContexts(host: HostEnvironment): Promise<readonly DockerContext[]> {
-  const folder = join(getConfigFolder(host), 'contexts', 'meta');
-  const ids = await readdir(folder).catch(() => []);
+  const metadataFolder = join(getConfigFolder(host), 'contexts', 'meta');
+  const ids = await readdir(metadataFolder).catch(() => []);
   const contexts = await Promise.all(ids.map((id) => readContext(getConfigFolder(host), id)));
   return contexts.filter((context) => context !== null).toSorted((a, b) => compareNames(a.name, b.name));
 }
 
 /** Reads one context from Docker's configuration folder. Returns null if its metadata has no name. */
-async function readContext(folder: string, id: string): Promise<DockerContext | null> {
-  const meta = await readJson(join(folder, 'contexts', 'meta', id, 'meta.json'));
+async function readContext(configFolder: string, id: string): Promise<DockerContext | null> {
+  const meta = await readJson(join(configFolder, 'contexts', 'meta', id, 'meta.json'));
   const name = getString(meta, 'Name');
   if (name === undefined) return null;
   const endpoint = getField(getField(meta, 'Endpoints'), 'docker');
-  const certificates = join(folder, 'contexts', 'tls', id, 'docker');
-  const certificateFiles = await readdir(certificates).catch(() => []);
+  const certificateFolder = join(configFolder, 'contexts', 'tls', id, 'docker');
+  const certificateFiles = await readdir(certificateFolder).catch(() => []);
   return {
     name,
     url: getString(endpoint, 'Host'),
-    ...(certificateFiles.length === 0 ? {} : { certificates }),
+    ...(certificateFiles.length === 0 ? {} : { certificates: certificateFolder }),
     skipVerify: getField(endpoint, 'SkipTLSVerify') === true,
   };
 }
@@ -62,14 +62,14 @@ export async function readProxyBuildArguments(
   const proxies =
     getField(proxiesByEngine, address.startsWith('/') ? `unix://${address}` : address) ??
     getField(proxiesByEngine, 'default');
-  const entries = Object.entries(proxyNames).flatMap(([key, name]) => {
+  const entries = Object.entries(variableByProxyKey).flatMap(([key, name]) => {
     const value = getString(proxies, key) ?? '';
     return value === '' ? [] : [[name, value] as const, [name.toLowerCase(), value] as const];
   });
   return Object.fromEntries(entries);
 }
 
-const proxyNames = {
+const variableByProxyKey = {
   httpProxy: 'HTTP_PROXY',
   httpsProxy: 'HTTPS_PROXY',
   ftpProxy: 'FTP_PROXY',
@@ -80,12 +80,13 @@ const proxyNames = {
 /**
  * Returns the `docker` command, with any `--context` or `--host` option, with which a user reaches an engine. Plain
  * `docker` uses DOCKER_HOST or the current context.
- * @param address path of the engine's socket, or its URL
+ * @param address the path of the engine's socket, or its URL
+ * @param targetName the name of the engine target, which may be that of a Docker context
  */
 export async function getDockerCliCommand(host: HostEnvironment, address: string, targetName: string): Promise<string> {
   const contexts = await readDockerContexts(host);
-  const current = await getCurrentDockerContext(host);
-  const defaultUrl = host.env['DOCKER_HOST'] || contexts.find(({ name }) => name === current)?.url;
+  const currentContextName = await getCurrentDockerContext(host);
+  const defaultUrl = host.env['DOCKER_HOST'] || contexts.find(({ name }) => name === currentContextName)?.url;
   const url = address.startsWith('/') ? `unix://${address}` : address;
   const isDefaultEngine = url === (defaultUrl ?? 'unix:///var/run/docker.sock');
   if (isDefaultEngine || host.platform === 'win32') return 'docker';

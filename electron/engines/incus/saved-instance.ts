@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 
 /**
- * Returns the name of the Incus instance that holds a node's disk in a snapshot. It is a hash, because instance names
- * must be valid host names and the record's name contains other characters.
- * @param record the name of the saved node's record
+ * Returns the name of the Incus instance that holds a node's disk in a snapshot.
+ * @param recordName the name under which the snapshot records the node. It is hashed, because it has characters that an
+ *   instance name must not have
  */
-export const getSavedInstanceName = (record: string): string =>
-  `saved-${createHash('sha256').update(record).digest('hex').slice(0, 24)}`;
+export const getSavedInstanceName = (recordName: string): string =>
+  `saved-${createHash('sha256').update(recordName).digest('hex').slice(0, 24)}`;

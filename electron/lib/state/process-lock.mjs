@@ -15,16 +15,19 @@ import { join } from 'node:path';
  */
 const padAddress = (address) => address.padEnd(108, '\0');
 
-/** @type {Promise<boolean> | undefined} */
-let padsNames;
+/**
+ * Whether this version of Node pads names; undefined until it is first needed.
+ * @type {Promise<boolean> | undefined}
+ */
+let nodePadsNames;
 
 /** Detects whether this version of Node treats a name and its padded form as the same address. */
 async function detectPadding() {
   const address = `\0quorate-probe-${randomUUID()}`;
   const [first, second] = [createServer(), createServer()];
   try {
-    await acquire(first, padAddress(address));
-    return !(await acquire(second, address));
+    await tryListen(first, padAddress(address));
+    return !(await tryListen(second, address));
   } finally {
     first.close();
     second.close();
@@ -41,13 +44,13 @@ async function getLockAddresses(name) {
   if (process.platform === 'win32') return [`\\\\.\\pipe\\${socketName}`];
   if (process.platform !== 'linux') return [join(tmpdir(), `${socketName}.sock`)];
   const address = `\0${socketName}`;
-  padsNames ??= detectPadding().catch((error) => {
-    padsNames = undefined;
+  nodePadsNames ??= detectPadding().catch((error) => {
+    nodePadsNames = undefined;
     throw error;
   });
-  // On a newer Node, also lock the unpadded name: Quorate versions up to commit ea21df4a lock only that one. Node 20
-  // cannot reach that address.
-  return (await padsNames) ? [padAddress(address)] : [padAddress(address), address];
+  // On a newer Node, also lock the unpadded name, because older versions of Quorate lock only that one. Node 20 cannot
+  // reach that address.
+  return (await nodePadsNames) ? [padAddress(address)] : [padAddress(address), address];
 }
 
 /**
@@ -77,20 +80,20 @@ export async function withProcessLock(name, work, { limit, tooLong }) {
  */
 export async function takeProcessLock(name, timeoutMs) {
   /** @type {(() => void)[]} */
-  const releases = [];
+  const releaseFunctions = [];
   const releaseAll = () => {
-    for (const release of releases) release();
+    for (const release of releaseFunctions) release();
   };
   const addresses = await getLockAddresses(name);
   try {
     for (const address of addresses) {
       const release = await takeAddress(address, timeoutMs);
       if (release === null) return null;
-      releases.unshift(release);
+      releaseFunctions.unshift(release);
     }
     return releaseAll;
   } finally {
-    if (releases.length < addresses.length) releaseAll();
+    if (releaseFunctions.length < addresses.length) releaseAll();
   }
 }
 
@@ -102,18 +105,18 @@ export async function takeProcessLock(name, timeoutMs) {
  */
 async function takeAddress(address, timeoutMs) {
   /** @type {Set<import('node:net').Socket>} */
-  const waiting = new Set();
+  const waiterSockets = new Set();
   const server = createServer((socket) => {
-    waiting.add(socket.resume());
-    socket.on('error', () => undefined).on('close', () => waiting.delete(socket));
+    waiterSockets.add(socket.resume());
+    socket.on('error', () => undefined).on('close', () => waiterSockets.delete(socket));
   });
-  while (!(await acquire(server, address))) {
+  while (!(await tryListen(server, address))) {
     const wasReleased = await waitForRelease(address, timeoutMs);
     if (!wasReleased) return null;
   }
   return () => {
     server.close();
-    for (const socket of waiting) socket.destroy();
+    for (const socket of waiterSockets) socket.destroy();
   };
 }
 
@@ -139,7 +142,7 @@ const getErrorCode = (error) => (error instanceof Error && 'code' in error ? err
  * @param {import('node:net').Server} server
  * @param {string} address
  */
-async function acquire(server, address) {
+async function tryListen(server, address) {
   try {
     await once(server.listen(address), 'listening');
     return true;

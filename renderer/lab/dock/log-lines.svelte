@@ -6,50 +6,50 @@
   import { dockWords } from './words.ts';
 
   /**
-   * The scrolling list of log lines in the dock's Logs tab. It follows new lines until the user scrolls up, or starts
-   * at a marked line, and draws the lines a page at a time.
+   * The scrolling list of log lines in the dock's Logs tab. It follows new lines until the user scrolls up. If a line
+   * is marked, it starts there instead. It draws the lines a page at a time.
    */
   interface Props {
     /** The lines, oldest first. */
     lines: readonly LogLine[];
-    name: string;
-    /** The time from which the lines are complete, or null if no earlier ones are missing. */
-    completeFrom: number | null;
+    ariaLabel: string;
+    /** If earlier lines are missing, the time from which the list is complete; otherwise null. */
+    completeFromMs: number | null;
     /** The line to highlight and scroll to, instead of following the newest. */
-    marked: LogLine | null;
+    markedLine: LogLine | null;
     onFollow: () => void;
   }
-  let { lines, name, completeFrom, marked, onFollow }: Props = $props();
+  let { lines, ariaLabel, completeFromMs, markedLine, onFollow }: Props = $props();
 
   /** The number of lines that are drawn at first, and that each click on Earlier or Later adds. */
   const pageSize = 300;
   const words = dockWords.log;
   let list = $state<HTMLElement | null>(null);
-  let maxShown = $state(pageSize);
-  /** The index of the marked line, or -1 if there is none. */
-  const markedIndex = untrack(() => (marked === null ? -1 : lines.indexOf(marked)));
+  let maxShownLines = $state(pageSize);
+  const markedIndex = untrack(() => (markedLine === null ? -1 : lines.indexOf(markedLine)));
+  const hasMarkedLine = markedIndex !== -1;
   /**
    * The lines as they were when the user scrolled up, so that the text does not move while it is read. Null while
    * following.
    */
-  let frozenLines = $state.raw<readonly LogLine[] | null>(markedIndex === -1 ? null : untrack(() => lines));
+  let frozenLines = $state.raw<readonly LogLine[] | null>(hasMarkedLine ? untrack(() => lines) : null);
   /** The number of lines at the end that are not drawn, because the marked line is far before them. */
   let hiddenLaterCount = $state(
-    markedIndex === -1 ? 0 : Math.max(0, untrack(() => lines.length) - markedIndex - pageSize / 2),
+    hasMarkedLine ? Math.max(0, untrack(() => lines.length) - markedIndex - pageSize / 2) : 0,
   );
 
   const availableLines = $derived(
     frozenLines === null ? lines : frozenLines.slice(0, frozenLines.length - hiddenLaterCount),
   );
-  const shownLines = $derived(availableLines.slice(-maxShown));
-  const nodeWidth = $derived(Math.max(...shownLines.map(({ node }) => node.length)));
-  const fileWidth = $derived(Math.max(...shownLines.map(({ file }) => file.length)));
+  const shownLines = $derived(availableLines.slice(-maxShownLines));
+  const nodeColumnChars = $derived(Math.max(...shownLines.map(({ node }) => node.length)));
+  const fileColumnChars = $derived(Math.max(...shownLines.map(({ file }) => file.length)));
 
   function scrollToEndIfFollowing(): void {
     if (frozenLines === null) list?.scrollTo({ top: list.scrollHeight });
   }
   $effect(() => {
-    void shownLines;
+    void shownLines; // Runs again whenever the lines change.
     scrollToEndIfFollowing();
   });
   $effect(() => {
@@ -71,8 +71,8 @@
   }: {
     currentTarget: HTMLElement;
   }): void {
-    // While a line is marked, scrolling does not resume the following. Only the button does.
-    if (markedIndex !== -1) return;
+    // While a line is marked, only the button resumes following, and scrolling to the end does not.
+    if (hasMarkedLine) return;
     const isAtEnd = scrollHeight - scrollTop - clientHeight < 8;
     if (isAtEnd) frozenLines = null;
     else if (scrollTop < lastScrollTop) frozenLines ??= lines;
@@ -83,24 +83,24 @@
   async function showEarlier(): Promise<void> {
     const distanceFromEnd = (list?.scrollHeight ?? 0) - (list?.scrollTop ?? 0);
     frozenLines ??= lines;
-    maxShown += pageSize;
+    maxShownLines += pageSize;
     await tick();
     list?.scrollTo({ top: list.scrollHeight - distanceFromEnd });
     list?.focus();
   }
 
   function showLater(): void {
-    const more = Math.min(pageSize, hiddenLaterCount);
-    hiddenLaterCount -= more;
-    maxShown += more;
+    const addedCount = Math.min(pageSize, hiddenLaterCount);
+    hiddenLaterCount -= addedCount;
+    maxShownLines += addedCount;
     list?.focus();
   }
 
-  function follow(): void {
+  function resumeFollowing(): void {
     onFollow();
     frozenLines = null;
     hiddenLaterCount = 0;
-    maxShown = pageSize;
+    maxShownLines = pageSize;
     list?.focus();
   }
 
@@ -112,18 +112,18 @@
 <div
   bind:this={list}
   class="lines"
-  style="--node:{nodeWidth}ch; --file:{fileWidth}ch"
+  style="--node:{nodeColumnChars}ch; --file:{fileColumnChars}ch"
   role="log"
   aria-live="off"
-  aria-label={name}
+  aria-label={ariaLabel}
   tabindex="0"
   onscroll={onScroll}
 >
-  {#if availableLines.length > maxShown}
-    <Button small onclick={() => void showEarlier()}>{words.earlier(availableLines.length - maxShown)}</Button>
-  {:else if completeFrom !== null}<p class="sub">{words.missing(formatTimeOfDay(completeFrom))}</p>{/if}
+  {#if availableLines.length > maxShownLines}
+    <Button small onclick={() => void showEarlier()}>{words.earlier(availableLines.length - maxShownLines)}</Button>
+  {:else if completeFromMs !== null}<p class="sub">{words.missing(formatTimeOfDay(completeFromMs))}</p>{/if}
   {#each shownLines as line (line)}
-    <div class="line {line.level}" class:marked={line === marked} aria-current={line === marked || undefined}>
+    <div class="line {line.level}" class:marked={line === markedLine} aria-current={line === markedLine || undefined}>
       <span class="time">{line.untimed ? '' : formatTime(line.at)}</span>
       <span class="node">{line.node}</span>
       <span class="file">{line.file}</span>
@@ -133,7 +133,7 @@
   {#if hiddenLaterCount > 0}<Button small onclick={showLater}>{words.later(hiddenLaterCount)}</Button>{/if}
 </div>
 {#if frozenLines !== null}
-  <footer><Button small onclick={follow}>{words.follow}</Button></footer>
+  <footer><Button small onclick={resumeFollowing}>{words.follow}</Button></footer>
 {/if}
 
 <style>

@@ -15,13 +15,13 @@
   interface Props {
     incident: IncidentCardModel;
     /** Lays everything out in one line, for the top of the canvas. */
-    isLine?: boolean;
+    isSingleLine?: boolean;
   }
-  let { incident, isLine = false }: Props = $props();
+  let { incident, isSingleLine = false }: Props = $props();
 
   const incidentState = getIncident();
   const words = labWords.incident;
-  const [repair] = $derived(incident.safe);
+  const [recommendedRepair] = $derived(incident.safe);
 
   /**
    * Folds or unfolds the card. That can move it between the canvas and the side column, so the focus is restored
@@ -34,13 +34,16 @@
   }
 </script>
 
-<div class="head" class:line={isLine}>
-  <h2 class:cut={isLine} title={incident.title}><Unbroken text={incident.title} /></h2>
-  {#if incidentState.isFolded && repair !== undefined}
-    <div class="repair" role="group" aria-label={words.repairs}><RepairButton {repair} isPrimary small={isLine} /></div>
-    {#if repair.remedy.do === 'type'}
-      <code class="sub" class:cut={isLine} title={repair.remedy.command}>
-        <Unbroken text={repair.remedy.command} />
+<div class="head" class:line={isSingleLine}>
+  <h2 class:cut={isSingleLine} title={incident.title}><Unbroken text={incident.title} /></h2>
+  {#if incidentState.isFolded && recommendedRepair !== undefined}
+    <div class="repair" role="group" aria-label={words.repairs}>
+      <RepairButton repair={recommendedRepair} isPrimary small={isSingleLine} />
+    </div>
+    <!-- A remedy of the kind `type` is a command to type in a terminal. -->
+    {#if recommendedRepair.remedy.do === 'type'}
+      <code class="sub" class:cut={isSingleLine} title={recommendedRepair.remedy.command}>
+        <Unbroken text={recommendedRepair.remedy.command} />
       </code>
     {/if}
   {/if}

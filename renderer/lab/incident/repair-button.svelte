@@ -14,6 +14,8 @@
   /** The id of the running repair. The `repair` prop can change meanwhile, and the new one must not appear busy. */
   let runningId = $state<string | null>(null);
   const { remedy } = $derived(repair);
+  /** A remedy of the kind `type` is a command to type in a node's terminal. */
+  const label = $derived(remedy.do === 'type' ? labWords.incident.typeOn(remedy.node) : repair.title);
 
   async function run(): Promise<void> {
     runningId = repair.id;
@@ -29,5 +31,5 @@
   busy={runningId === repair.id}
   onclick={() => void run()}
 >
-  {remedy.do === 'type' ? labWords.incident.typeOn(remedy.node) : repair.title}
+  {label}
 </Button>

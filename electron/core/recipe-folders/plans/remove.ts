@@ -30,26 +30,25 @@ export function planFolderRemoveMember(file: RecipeFile, lab: MemberRemoval): re
       field: 'node',
       fix: `Destroy ${request.name} instead.`,
     });
-  if (isUntouched(lab, node)) return [removeContainerStep(node)];
+  if (hasNeverJoined(lab, node)) return [removeContainerStep(node)];
   refuseUnsafeRemoval(file, lab);
   const planner = new LeavePlanner(file, lab, [node]);
-  // Remove the member marker first, so that `quorate finish` replaces the node if its removal is interrupted.
-  // With `undoAtOnce`, a failed run restores the marker without asking the user.
+  // A marker in each node says that it is a full member. Remove it first, so that `quorate finish` replaces the node if
+  // its removal is interrupted.
   const unmarkStep = commandsStep(`unmark:${node}`, `Mark ${node} as leaving`, [[unmarkMemberCommand(node)]], {
     undo: [markMemberCommand(node)],
     undoAtOnce: true,
   });
-  const isMarked =
+  const hasMemberMarker =
     shouldFormCluster(request) && requireView(lab).nodes.some(({ name, unfinished }) => name === node && !unfinished);
   return [
-    // Guard only the databases without voting. Those with voting are guarded in the same way for every recipe
-    // (`recipes/guard/foreign-voter.ts`).
+    // Databases with voters get the same guard in every recipe (`recipes/guard/foreign-voter.ts`), so skip them.
     ...buildRemovalGuard(
       file,
       lab,
       requireView(lab).databases.filter((one) => !hasVotes(one)),
     ),
-    ...(isMarked && !planner.skipsNode(node) ? [unmarkStep] : []),
+    ...(hasMemberMarker && !planner.skipsNode(node) ? [unmarkStep] : []),
     ...planner.planBeforeRemoval(),
     removeContainerStep(node),
     ...planner.planAfterRemoval(),
@@ -59,7 +58,7 @@ export function planFolderRemoveMember(file: RecipeFile, lab: MemberRemoval): re
 /**
  * Plans taking half-joined nodes out of the cluster. Returns the steps to run before and after their containers are
  * replaced.
- * @throws LabError 'input/invalid' as {@link planFolderRemoveMember} does without `force`
+ * @throws LabError 'input/invalid' if the cluster could not continue without one of the nodes
  */
 export function planDiscardPartialMembers(
   file: RecipeFile,
@@ -83,7 +82,7 @@ export const getLeaveSettings = ({ settings }: RecipeFile, force: boolean): { re
   settings.some(({ key }) => key === 'force') ? {} : { force };
 
 /** Whether a node can simply be deleted, because it was never started or no cluster was formed at all. */
-function isUntouched({ found: resources, view }: LabContext, node: string): boolean {
+function hasNeverJoined({ found: resources, view }: LabContext, node: string): boolean {
   if (resources.nodes.some((one) => one.node === node && one.state === 'created')) return true;
   const allReplicas = view?.databases.flatMap(({ replicas }) => replicas) ?? [];
   return allReplicas.length > 0 && allReplicas.every(({ kind }) => kind === 'none');
@@ -108,8 +107,8 @@ const waitStep = (id: string, title: string, unmet: StepOf<'wait'>['unmet']): St
 
 /**
  * Builds the steps by which nodes leave the cluster. Before their containers are removed, the recipe's `leave` steps
- * run, and a primary among them switches over. Afterwards, its `forget` steps run on the remaining nodes, which must
- * then work without them.
+ * run, and a primary among the nodes switches over. Afterwards, the recipe's `forget` steps run on the remaining nodes,
+ * and the plan waits until the cluster works again.
  */
 class LeavePlanner {
   readonly #stepPlanner: FileStepPlanner;
@@ -139,14 +138,13 @@ class LeavePlanner {
   }
 
   /**
-   * Whether the `leave` steps that would run on this node are skipped. They are skipped if the node is down or
-   * disconnected. They are also skipped in a removal by force, unless the node is a primary that must switch over
-   * first.
+   * Whether to omit the steps that would run on this node, which is the case if it is down or disconnected. A removal
+   * by force omits them too, unless the node is a primary that must switch over first.
    */
   skipsNode(node: string): boolean {
     const nodeView = this.#view.nodes.find(({ name }) => name === node);
     if (nodeView?.state !== 'running' || nodeView.cut) return true;
-    // A primary that is cut from other nodes (`cutFrom`) cannot switch over.
+    // A primary with a cut link to another replica cannot switch over.
     const needsSwitchover = (one: DatabaseView) =>
       isOnlyPrimary(one, node) && findReplica(one, node)?.cutFrom === undefined;
     return needsForcedRemoval({ ...this.lab, node }) && !this.#view.databases.some(needsSwitchover);
@@ -154,17 +152,15 @@ class LeavePlanner {
 
   leave(node: string): readonly Step[] {
     const members = withMember(getStepMembers(this.file, this.#view), node);
-    // `isNodeDown` omits the steps that would run on the node itself. With `isSwitchover`, a cancellation waits
-    // until the steps have finished, since they may have stopped writes.
-    const { leave: steps } = this.file;
     return this.#stepPlanner.plan({
       id: `leave:${node}`,
-      steps,
+      steps: this.file.leave,
       nodes: [node],
       members,
       label: node,
       settings: getLeaveSettings(this.file, this.lab.force),
       isNodeDown: this.skipsNode(node),
+      // A cancellation waits for a switchover to finish, since its steps may have stopped writes.
       isSwitchover: this.#view.databases.some((database) => isOnlyPrimary(database, node)),
     });
   }
@@ -195,7 +191,7 @@ class LeavePlanner {
     const needsLeader = file.forget.some(
       ({ on, run }) => on === 'leader' || mentionsVariable(run, 'leader') || mentionsVariable(run, 'leaderAddress'),
     );
-    const isLeaderLater = needsLeader && members.leader === null;
+    const isLeaderResolvedAtRunTime = needsLeader && members.leader === null;
     // If there is no leader now, this wait captures the next one at run time, for the `forget` steps to use.
     const waitForLeader: Step = {
       ...waitStep('new-leader', 'Wait for a leader', (view) =>
@@ -209,11 +205,17 @@ class LeavePlanner {
         };
       },
     };
-    const request = { steps: file.forget, members, isLeaderLater };
+    const commonOptions = { steps: file.forget, members, isLeaderLater: isLeaderResolvedAtRunTime };
     return [
-      ...(isLeaderLater ? [waitForLeader] : []),
+      ...(isLeaderResolvedAtRunTime ? [waitForLeader] : []),
       ...nodes.flatMap((node) =>
-        this.#stepPlanner.plan({ ...request, id: `forget:${node}`, nodes: [node], label: node, isNodeDown: true }),
+        this.#stepPlanner.plan({
+          ...commonOptions,
+          id: `forget:${node}`,
+          nodes: [node],
+          label: node,
+          isNodeDown: true,
+        }),
       ),
     ];
   }
@@ -228,8 +230,8 @@ class LeavePlanner {
       const currentDatabase = databases.find((one) => one.id === id);
       if (currentDatabase === undefined) return 'no response yet';
       const remainingMembers = listAwaitedMembers(this.#view, id).filter((node) => !this.nodes.includes(node));
-      const missing = describeUnformedDatabase(currentDatabase, remainingMembers, this.nodes);
-      if (missing !== null) return missing;
+      const unmet = describeUnformedDatabase(currentDatabase, remainingMembers, this.nodes);
+      if (unmet !== null) return unmet;
     }
     return null;
   }

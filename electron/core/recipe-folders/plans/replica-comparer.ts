@@ -20,7 +20,7 @@ import { canStartEmpty, explainMissingPersistence } from './on-disk.ts';
 import { findCauseLine } from '../../../../shared/text/cause-line.ts';
 
 /** How long a follower has to catch up with its primary. */
-const catchUpSeconds = 5;
+const baseCatchUpSeconds = 5;
 
 /**
  * Returns a function that computes the checksum of a replica with the recipe's `canary.digest` script, or undefined if
@@ -39,14 +39,14 @@ export function getCanaryDigest({ canary }: RecipeFile): ReplicaDigester | undef
 
 /**
  * Lets the guard compare the replicas of a recipe folder's databases. In a pair of replicas, `source` is the one whose
- * writes are at risk, and `survivor` is the one that must have them all.
- * Depending on what the recipe's scripts offer, there are three ways to compare: the `index` (log position) in the
- * status line, a test write with the canary, or a digest (a checksum of the data).
+ * writes are at risk, and `survivor` is the one that must have them all. Depending on the recipe's scripts, it compares
+ * log positions (the `index` that the status script prints), makes a test write, or compares digests (checksums of the
+ * data).
  */
 export class FolderReplicaComparer implements ReplicaComparer {
   /**
-   * Says why a server would start without its data. Only set if the recipe has `onDisk`, the key that says whether its
-   * servers store their writes on disk.
+   * Says why a server would start without its data. Only set if the recipe says whether its servers store their writes
+   * on disk (`onDisk`).
    */
   readonly explainEmptyStart?: NonNullable<ReplicaComparer['explainEmptyStart']>;
   /** Says why the failover manager is about to replace a primary. Only set if the recipe has a `givenUp` script. */
@@ -55,25 +55,26 @@ export class FolderReplicaComparer implements ReplicaComparer {
   readonly #catchUpSeconds: number;
 
   /**
-   * @param trustsConnected whether a connected follower counts as up to date if the recipe offers no way to compare it
+   * @param trustsReplicatingFollower whether a replicating follower counts as up to date if the recipe offers no way to
+   *   compare it
    */
   constructor(
     private readonly file: RecipeFile,
     private readonly lab: LabContext,
-    private readonly trustsConnected = false,
+    private readonly trustsReplicatingFollower = false,
   ) {
     // Emulated virtual machines are slow.
-    this.#catchUpSeconds = catchUpSeconds * (usesVirtualMachines(lab.request) ? 10 : 1);
+    this.#catchUpSeconds = baseCatchUpSeconds * (usesVirtualMachines(lab.request) ? 10 : 1);
     if (canStartEmpty(file))
       this.explainEmptyStart = (operator, database, node) =>
-        explainMissingPersistence(operator, this.#getDeclaration(database), database, node);
+        explainMissingPersistence(operator, this.#getDatabaseDefinition(database), database, node);
     else this.isDiskUnknown = true;
     if (file.databases.some(({ givenUp }) => givenUp !== null)) this.explainPendingFailover = this.#runGivenUpScript;
   }
 
   /** Runs the recipe's `givenUp` script, which prints why the failover manager intends to replace this primary. */
   async #runGivenUpScript(operator: Operator, database: DatabaseView, node: string): Promise<string | null> {
-    const { givenUp: script, user } = this.#getDeclaration(database);
+    const { givenUp: script, user } = this.#getDatabaseDefinition(database);
     if (script === null) return null;
     const { exitCode, stdout, stderr } = await operator.attempt(scriptCommand(node, script, user));
     if (exitCode === 0) return sanitiseScriptText(stdout.trim()) || null;
@@ -82,8 +83,8 @@ export class FolderReplicaComparer implements ReplicaComparer {
 
   /** Describes the writes of `source` that `survivor` may lack, or returns null if it has them all. */
   findMissingWrites(operator: Operator, pair: ReplicaPair): Promise<string | null> {
-    const isPrimary = findReplica(pair.database, pair.survivor)?.leads === true;
-    return isPrimary ? this.#findMissingOnPrimary(operator, pair) : this.#findMissingOnFollower(operator, pair);
+    const isSurvivorPrimary = findReplica(pair.database, pair.survivor)?.leads === true;
+    return isSurvivorPrimary ? this.#findMissingOnPrimary(operator, pair) : this.#findMissingOnFollower(operator, pair);
   }
 
   /**
@@ -91,7 +92,7 @@ export class FolderReplicaComparer implements ReplicaComparer {
    * failed script counts as a possible loss.
    */
   async findUnreplicatedData(operator: Operator, database: DatabaseView, node: string): Promise<DataLoss | null> {
-    const { unreplicated: script, user } = this.#getDeclaration(database);
+    const { unreplicated: script, user } = this.#getDatabaseDefinition(database);
     // The script needs a running server. Erasing a replica that does not respond needs `force` anyway.
     if (script === null || findReplica(database, node)?.answers !== true) return null;
     const { exitCode, stdout, stderr } = await operator.attempt(scriptCommand(node, script, user));
@@ -106,7 +107,7 @@ export class FolderReplicaComparer implements ReplicaComparer {
   }
 
   async isEmpty(operator: Operator, database: DatabaseView, node: string): Promise<boolean> {
-    const { empty: script, user } = this.#getDeclaration(database);
+    const { empty: script, user } = this.#getDatabaseDefinition(database);
     return script !== null && (await operator.attempt(scriptCommand(node, script, user))).exitCode === 0;
   }
 
@@ -115,9 +116,13 @@ export class FolderReplicaComparer implements ReplicaComparer {
    * memory.
    */
   async findUnsavedData(operator: Operator, database: DatabaseView, node: string): Promise<DataLoss | null> {
-    // The users who may own the server's files. Null is root.
-    const users = [null, this.#getDeclaration(database).user, ...this.file.services.map(({ user }) => user)];
-    const isSaved = await this.#createTestWrite(database)?.changesFile(operator, node, users);
+    const rootUser = null;
+    const possibleFileOwners = [
+      rootUser,
+      this.#getDatabaseDefinition(database).user,
+      ...this.file.services.map(({ user }) => user),
+    ];
+    const isSaved = await this.#createTestWrite(database)?.changesFile(operator, node, possibleFileOwners);
     if (isSaved !== false) return null; // Either the write has changed a file, or no test write was possible.
     return {
       description: `${database.short} on ${node} keeps its writes only in memory, so it would start again without any of them`,
@@ -126,9 +131,12 @@ export class FolderReplicaComparer implements ReplicaComparer {
   }
 
   /**
-   * Describes the writes of `source` that the surviving follower may lack, or returns null if it has them all. It
-   * compares the indexes if both replicas have one. Otherwise, if the follower replicates, it tries a test write. If no
-   * test write is possible, it trusts a replicating follower (with `trustsConnected`), or else compares the digests.
+   * Describes the writes of `source` that the surviving follower may lack, or returns null if it has them all. The
+   * first method that applies decides:
+   * 1. If both replicas have an index, compare these.
+   * 2. If the follower replicates, see whether a test write reaches it.
+   * 3. If it replicates and `trustsReplicatingFollower` is set, assume that it has all writes.
+   * 4. Compare the digests.
    */
   async #findMissingOnFollower(operator: Operator, pair: ReplicaPair): Promise<string | null> {
     const { database, source, survivor } = pair;
@@ -145,7 +153,7 @@ export class FolderReplicaComparer implements ReplicaComparer {
       return `${survivor} has not got a new write of ${source} within ${this.#catchUpSeconds} s, and may lack any number of earlier ones`;
     if (
       hasTestWriteArrived === true ||
-      (isReplicating && this.trustsConnected) ||
+      (isReplicating && this.trustsReplicatingFollower) ||
       (await this.#haveSameDigest(operator, pair))
     )
       return null;
@@ -161,17 +169,18 @@ export class FolderReplicaComparer implements ReplicaComparer {
     const [sourceReplica, primary] = [findReplica(database, source), findReplica(database, survivor)];
     const isSameTerm =
       sourceReplica?.leads === false && sourceReplica.term !== null && sourceReplica.term === primary?.term;
-    // An unknown index on either side makes this comparison false.
-    if (isSameTerm && (sourceReplica.index ?? Infinity) <= (primary.index ?? -1)) return null;
+    // The fallbacks make this false if either index is unknown.
+    const hasPrimaryAllWrites = isSameTerm && (sourceReplica.index ?? Infinity) <= (primary.index ?? -1);
+    if (hasPrimaryAllWrites) return null;
     if (await this.#haveSameDigest(operator, pair)) return null;
-    const why =
+    const sourceSituation =
       sourceReplica?.leads === true ? `has taken writes of ${database.short}` : `does not replicate from ${survivor}`;
-    return `${source} ${why}, and it is unknown how many of its writes ${survivor} lacks`;
+    return `${source} ${sourceSituation}, and it is unknown how many of its writes ${survivor} lacks`;
   }
 
   #describeGap({ database, source, survivor }: ReplicaPair, survivorIndex: number, sourceIndex: number): string {
     const amount =
-      this.#getDeclaration(database).indexCounts === 'bytes'
+      this.#getDatabaseDefinition(database).indexCounts === 'bytes'
         ? formatLogSize(sourceIndex - survivorIndex)
         : String(sourceIndex - survivorIndex);
     return `${survivor} is ${amount} behind ${source} in ${database.short} (index ${survivorIndex} of ${sourceIndex})`;
@@ -182,7 +191,8 @@ export class FolderReplicaComparer implements ReplicaComparer {
    * status has no index.
    */
   async #queryIndex(operator: Operator, database: DatabaseView, node: string): Promise<number | null> {
-    if ((findReplica(database, node)?.index ?? null) === null) return null;
+    const lastPolledIndex = findReplica(database, node)?.index ?? null;
+    if (lastPolledIndex === null) return null;
     const parsed = parseStatusLine((await operator.attempt(on(node, 'node-status', database.id))).stdout);
     return 'status' in parsed ? (parsed.status.index ?? null) : null;
   }
@@ -190,9 +200,9 @@ export class FolderReplicaComparer implements ReplicaComparer {
   /** Waits until the survivor has reached an index, or its time to catch up is over. A timeout is not an error. */
   async #awaitIndex(operator: Operator, { database, survivor }: ReplicaPair, index: number): Promise<void> {
     // `sed` drops whatever the status script prints before its JSON object.
-    const hasReachedIndex = `node-status ${database.id} | sed -n '/^\\s*{/,$p' | jq -en 'input.index >= ${index}' >/dev/null`;
+    const indexTestScript = `node-status ${database.id} | sed -n '/^\\s*{/,$p' | jq -en 'input.index >= ${index}' >/dev/null`;
     await operator.attempt(
-      on(survivor, 'timeout', String(this.#catchUpSeconds), 'sh', '-c', `until ${hasReachedIndex}; do sleep 0.2; done`),
+      on(survivor, 'timeout', String(this.#catchUpSeconds), 'sh', '-c', `until ${indexTestScript}; do sleep 0.2; done`),
     );
   }
 
@@ -201,8 +211,9 @@ export class FolderReplicaComparer implements ReplicaComparer {
    * this database.
    */
   async #haveSameDigest(operator: Operator, { database, source, survivor }: ReplicaPair): Promise<boolean> {
-    const digest = database.id === this.file.canary?.database ? getCanaryDigest(this.file) : undefined;
-    return digest !== undefined && (await hasOnlyTestRows(digest, operator, { source, survivor }, null)) === true;
+    const readDigest = database.id === this.file.canary?.database ? getCanaryDigest(this.file) : undefined;
+    if (readDigest === undefined) return false;
+    return (await hasOnlyTestRows(readDigest, operator, { source, survivor }, /* digestBeforeFault */ null)) === true;
   }
 
   #createTestWrite({ id }: DatabaseView): TestWrite | undefined {
@@ -210,7 +221,7 @@ export class FolderReplicaComparer implements ReplicaComparer {
     return canary?.database === id ? new TestWrite(canary, this.lab) : undefined;
   }
 
-  #getDeclaration({ id }: DatabaseView): FileDatabase {
+  #getDatabaseDefinition({ id }: DatabaseView): FileDatabase {
     const database = this.file.databases.find((one) => one.id === id);
     if (database === undefined) throw new LabError('internal', `The recipe has no database ${id}.`);
     return database;

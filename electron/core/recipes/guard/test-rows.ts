@@ -21,12 +21,11 @@ export async function tryReadDigest(
 }
 
 /**
- * Whether the replica on `source`, which is about to be replaced, has no unique data apart from the rows of test
- * clients. Those rows may be discarded. The result is:
- * - true if the source's digest equals `digestBeforeFault`, or the digest of the `survivor` (the replica that stays)
- * - null if the source cannot be read
- * - false otherwise
+ * Whether the replica that is about to be replaced (`source`) has no unique data apart from the rows of test clients,
+ * which may be discarded. That holds if its digest equals `digestBeforeFault`, or the digest of the replica that stays
+ * (`survivor`).
  * @param digestBeforeFault the digest of what the primary had replicated before the fault; null if it is not known
+ * @returns null if the source cannot be read
  */
 export async function hasOnlyTestRows(
   readDigest: ReplicaDigester,
@@ -43,33 +42,33 @@ export async function hasOnlyTestRows(
 }
 
 /**
- * Checks whether clients other than Quorate's are writing to an old primary (`source`) that cannot be made read-only.
- * Different digests of the source and the survivor show that other clients write. Their next write could reach the old
- * primary after the comparison, and be lost.
- * @returns the risk in a sentence without its full stop; null if no other client has written
+ * Checks whether clients other than Quorate's may be writing to an old primary (`source`) that cannot be made
+ * read-only. Their next write could arrive after the replicas were compared, and be lost.
+ * @returns the risk in a sentence without its full stop; null if the digests of both replicas are equal
  */
 export async function explainConcurrentWriteRisk(
   readDigest: ReplicaDigester,
   operator: Operator,
   pair: Pick<ReplicaPair, 'source' | 'survivor'>,
 ): Promise<string | null> {
-  if ((await hasOnlyTestRows(readDigest, operator, pair, null)) === true) return null;
+  const areDigestsEqual = (await hasOnlyTestRows(readDigest, operator, pair, /* digestBeforeFault */ null)) === true;
+  if (areDigestsEqual) return null;
   return `Other clients may be writing, and the recipe cannot keep their next write from ${pair.source} (\`holdWrites\`), so they must be stopped first`;
 }
 
 /**
  * Wraps a comparer so that the rows of test clients do not count as a loss; see {@link hasOnlyTestRows}.
- * @param canHoldWrites whether the recipe can make the old primary read-only; see {@link explainConcurrentWriteRisk}
+ * @param canMakeReadOnly whether the recipe can make the old primary read-only; see {@link explainConcurrentWriteRisk}
  */
 export const ignoringTestRows = (
   comparer: ReplicaComparer,
   readDigest: ReplicaDigester,
   digestBeforeFault: string | null,
-  canHoldWrites: boolean,
+  canMakeReadOnly: boolean,
 ): ReplicaComparer => ({
   findMissingWrites: async (operator, pair) => {
-    if ((await hasOnlyTestRows(readDigest, operator, pair, digestBeforeFault)) !== true)
-      return comparer.findMissingWrites(operator, pair);
-    return canHoldWrites ? null : explainConcurrentWriteRisk(readDigest, operator, pair);
+    const mayHaveUniqueData = (await hasOnlyTestRows(readDigest, operator, pair, digestBeforeFault)) !== true;
+    if (mayHaveUniqueData) return comparer.findMissingWrites(operator, pair);
+    return canMakeReadOnly ? null : explainConcurrentWriteRisk(readDigest, operator, pair);
   },
 });

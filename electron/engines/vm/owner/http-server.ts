@@ -9,7 +9,7 @@ export interface OwnerApiRequest {
   readonly parameters: Readonly<Record<string, string>>;
   readonly query: URLSearchParams;
   readonly content: Buffer;
-  /** Parses `content` as JSON. */
+  /** Parses the body as JSON. */
   readonly body: <T>() => T;
   readonly response: ServerResponse;
 }
@@ -18,7 +18,7 @@ export interface OwnerApiRequest {
  * Handlers by method and path. `:id` matches one path segment, and `*id` one or more. A handler returns the response as
  * bytes or as a value to encode as JSON, or writes the response itself.
  */
-export type OwnerApiRoutes = Readonly<Record<string, (call: OwnerApiRequest) => unknown>>;
+export type OwnerApiRoutes = Readonly<Record<string, (request: OwnerApiRequest) => unknown>>;
 
 /**
  * Takes over the connection of an `/exec/ID/start` request for the command's streams. `accept` sends the upgrade
@@ -29,9 +29,9 @@ export type ExecUpgradeHandler = (id: string, socket: Socket, accept: () => void
 /**
  * Creates the HTTP server for the Docker-compatible API of the owner process, which runs all virtual machines. An
  * ordinary request goes to the first of `routes` that matches. A request to upgrade the connection starts a command,
- * and goes to `upgrade`. Errors become JSON responses with a `message`, as in Docker.
+ * and goes to `handleExecUpgrade`. Errors become JSON responses with a `message`, as in Docker.
  */
-export function createOwnerApiServer(routes: OwnerApiRoutes, upgrade: ExecUpgradeHandler): Server {
+export function createOwnerApiServer(routes: OwnerApiRoutes, handleExecUpgrade: ExecUpgradeHandler): Server {
   const compiledRoutes = Object.entries(routes).map(([route, handle]) => {
     const [method = '', path = ''] = route.split(' ');
     // Turns `/containers/:id` into `/containers/(?<id>[^/]+)`.
@@ -40,7 +40,7 @@ export function createOwnerApiServer(routes: OwnerApiRoutes, upgrade: ExecUpgrad
   });
 
   async function handleRequest(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const content = await buffer(request);
+    const rawBody = await buffer(request);
     const { path, query } = parseRequestUrl(request);
     for (const { method, pattern, handle } of compiledRoutes) {
       // A HEAD request is served by the GET route.
@@ -49,8 +49,8 @@ export function createOwnerApiServer(routes: OwnerApiRoutes, upgrade: ExecUpgrad
       const parameters = Object.fromEntries(
         Object.entries(match.groups ?? {}).map(([name, value]) => [name, decodeURIComponent(value)]),
       );
-      const body = <T>() => JSON.parse(content.toString()) as T;
-      const result = await handle({ parameters, query, content, body, response });
+      const parseJsonBody = <T>() => JSON.parse(rawBody.toString()) as T;
+      const result = await handle({ parameters, query, content: rawBody, body: parseJsonBody, response });
       if (response.headersSent) return;
       if (result === undefined) response.writeHead(204).end();
       else response.end(Buffer.isBuffer(result) ? result : JSON.stringify(result));
@@ -68,10 +68,10 @@ export function createOwnerApiServer(routes: OwnerApiRoutes, upgrade: ExecUpgrad
   });
   server.on('upgrade', (request: IncomingMessage, socket: Socket, head: Buffer) => {
     socket.on('error', () => socket.destroy());
-    const id = /^\/exec\/([^/]+)\/start$/.exec(parseRequestUrl(request).path)?.[1] ?? '';
+    const execId = /^\/exec\/([^/]+)\/start$/.exec(parseRequestUrl(request).path)?.[1] ?? '';
     const startCommand = async () => {
       await skipBody(socket, head, Number(request.headers['content-length'] ?? 0));
-      await upgrade(id, socket, () =>
+      await handleExecUpgrade(execId, socket, () =>
         socket.write('HTTP/1.1 101 UPGRADED\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n'),
       );
     };

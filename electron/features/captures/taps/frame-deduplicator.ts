@@ -6,11 +6,11 @@ const sameFrameWindowMicros = 250_000;
 const comparedBytes = 160;
 const maxFramesPerGeneration = 20_000;
 
-interface Entry {
-  micros: number;
-  /** `passed`: how many copies of the frame were passed on. `seen`: how many each node has captured. */
-  passed: number;
-  readonly seen: Map<string, number>;
+interface FrameRecord {
+  lastSeenMicros: number;
+  /** How many times the frame was passed on as new. */
+  passedOnCount: number;
+  readonly sightingsByNode: Map<string, number>;
 }
 
 /**
@@ -19,8 +19,8 @@ interface Entry {
  */
 export class FrameDeduplicator {
   // Two generations of frames bound the memory: when the recent one is full, it replaces the older one.
-  #recent = new Map<string, Entry>();
-  #older = new Map<string, Entry>();
+  #recent = new Map<string, FrameRecord>();
+  #older = new Map<string, FrameRecord>();
 
   /**
    * Records a captured frame, and returns false if another node has already reported it. A node's nth sighting of a
@@ -29,16 +29,18 @@ export class FrameDeduplicator {
   isFirst({ bytes, length, micros, node }: CapturedFrame & { readonly node: string }): boolean {
     const key = `${length} ${bytes.toString('latin1', 0, comparedBytes)}`;
     const earlier = this.#recent.get(key) ?? this.#older.get(key);
-    const isSame = earlier !== undefined && Math.abs(micros - earlier.micros) <= sameFrameWindowMicros;
-    const entry = isSame ? earlier : { micros, passed: 0, seen: new Map<string, number>() };
+    const isSame = earlier !== undefined && Math.abs(micros - earlier.lastSeenMicros) <= sameFrameWindowMicros;
+    const entry = isSame
+      ? earlier
+      : { lastSeenMicros: micros, passedOnCount: 0, sightingsByNode: new Map<string, number>() };
     if (this.#recent.size >= maxFramesPerGeneration)
-      [this.#older, this.#recent] = [this.#recent, new Map<string, Entry>()];
+      [this.#older, this.#recent] = [this.#recent, new Map<string, FrameRecord>()];
     this.#recent.set(key, entry);
-    const sightingsByNode = (entry.seen.get(node) ?? 0) + 1;
-    entry.seen.set(node, sightingsByNode);
-    entry.micros = micros;
-    if (sightingsByNode <= entry.passed) return false;
-    entry.passed = sightingsByNode;
+    const sightings = (entry.sightingsByNode.get(node) ?? 0) + 1;
+    entry.sightingsByNode.set(node, sightings);
+    entry.lastSeenMicros = micros;
+    if (sightings <= entry.passedOnCount) return false;
+    entry.passedOnCount = sightings;
     return true;
   }
 }

@@ -26,7 +26,7 @@ export type FoundNodes = ReadonlyMap<string, string>;
 
 type WalkthroughWithFind = Pick<Walkthrough, 'find' | 'steps'>;
 
-/** Matches the fields that name a node, and the lists whose items belong to one. */
+/** Matches a path, without its filters, that ends at a node's name or at a list whose items each belong to a node. */
 const nodeFieldPattern = /^(?:nodes|members|.*\.(?:leader|node|replicas|on))$/;
 
 /**
@@ -48,10 +48,10 @@ export function validateFindPath(
 }
 
 /** Returns the `find` variables that a step uses, in the order of the front matter. */
-export function listFindVariablesUsed({ find = {}, steps }: WalkthroughWithFind, index: number): readonly string[] {
+export function listFindVariablesUsed({ find = {}, steps }: WalkthroughWithFind, stepIndex: number): readonly string[] {
   const used = new Set<string>();
-  // `mapTexts` is used here only to visit every string of the step, so its result is discarded.
-  mapTexts(steps[index], (text) => {
+  // `mapStrings` is used here only to visit every string of the step, so its result is discarded.
+  mapStrings(steps[stepIndex], (text) => {
     for (const name of listShellVariables(text)) used.add(name);
     return text;
   });
@@ -59,17 +59,19 @@ export function listFindVariablesUsed({ find = {}, steps }: WalkthroughWithFind,
 }
 
 /** Returns the `find` variables that this step is the first to use. They are resolved when the step begins. */
-export function listFindVariablesIntroduced(walkthrough: WalkthroughWithFind, index: number): readonly string[] {
-  const usedEarlier = walkthrough.steps.slice(0, index).flatMap((_step, at) => listFindVariablesUsed(walkthrough, at));
-  return listFindVariablesUsed(walkthrough, index).filter((name) => !usedEarlier.includes(name));
+export function listFindVariablesIntroduced(walkthrough: WalkthroughWithFind, stepIndex: number): readonly string[] {
+  const usedEarlier = walkthrough.steps
+    .slice(0, stepIndex)
+    .flatMap((_step, earlierIndex) => listFindVariablesUsed(walkthrough, earlierIndex));
+  return listFindVariablesUsed(walkthrough, stepIndex).filter((name) => !usedEarlier.includes(name));
 }
 
 /**
  * Returns the step with the `find` variables in its text, commands and checks replaced by their nodes. IDs do not
  * change.
  */
-export const substituteFoundNodes = (step: WalkthroughStep, found: FoundNodes): WalkthroughStep =>
-  found.size === 0 ? step : mapTexts(step, (text) => substituteVariables(text, found));
+export const substituteFoundNodes = (step: WalkthroughStep, foundNodes: FoundNodes): WalkthroughStep =>
+  foundNodes.size === 0 ? step : mapStrings(step, (text) => substituteVariables(text, foundNodes));
 
 /**
  * Resolves the `find` variables that a step uses and that are not known yet, such as `$leader`. Waits while the lab has
@@ -79,67 +81,66 @@ export const substituteFoundNodes = (step: WalkthroughStep, found: FoundNodes): 
  */
 export async function resolveFindVariables(
   walkthrough: WalkthroughWithFind,
-  index: number,
-  known: FoundNodes,
-  { client, lab, signal }: { client: Pick<BackendClient, 'subscribe'>; lab: string; signal: AbortSignal },
+  stepIndex: number,
+  knownNodes: FoundNodes,
+  { client, lab: labName, signal }: { client: Pick<BackendClient, 'subscribe'>; lab: string; signal: AbortSignal },
 ): Promise<FoundNodes> {
-  if (listFindVariablesUsed(walkthrough, index).every((name) => known.has(name))) return known;
+  if (listFindVariablesUsed(walkthrough, stepIndex).every((name) => knownNodes.has(name))) return knownNodes;
   if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
   let lastReason = 'The lab does not respond.';
   const fix = 'Repair the lab, or go to the start of this step again.';
   const resolution = deferred<FoundNodes>();
   const onView = (view: LabView) => {
-    const result = resolveFindVariablesInView(view, walkthrough, index, known);
-    if (typeof result === 'string') lastReason = result;
-    else resolution.resolve(result);
+    const nodesOrReason = resolveFindVariablesInView(view, walkthrough, stepIndex, knownNodes);
+    if (typeof nodesOrReason === 'string') lastReason = nodesOrReason;
+    else resolution.resolve(nodesOrReason);
   };
-  const stop = followLab(client, lab, onView, () => (lastReason = `There is no lab ${lab}.`));
+  const unsubscribe = followLab(client, labName, onView, () => (lastReason = `There is no lab ${labName}.`));
   const createTimeoutError = () => new LabError('step/timeout', lastReason, { fix });
-  return withTimeout(resolution.promise, findTimeoutMs, createTimeoutError, { signal }).finally(stop);
+  return withTimeout(resolution.promise, findTimeoutMs, createTimeoutError, { signal }).finally(unsubscribe);
 }
 
 /**
  * Resolves a step's `find` variables in a single view of the lab. It takes them in order, because a variable's path can
  * use an earlier variable. Returns a message instead if a variable has no matching node.
- * @param index the step's index
  */
 export function resolveFindVariablesInView(
   view: LabView,
   walkthrough: WalkthroughWithFind,
-  index: number,
-  known: FoundNodes,
+  stepIndex: number,
+  knownNodes: FoundNodes,
 ): FoundNodes | string {
-  const names = listFindVariablesUsed(walkthrough, index);
-  const resolved = new Map(known);
-  for (const name of names.filter((one) => !known.has(one))) {
-    const describeMissingNode = (why: string) =>
-      `This step needs a node as its "${name}", and there is none. ${why}`.trim();
-    const condition = parsePlainPath(substituteVariables(walkthrough.find?.[name] ?? '', resolved));
+  const names = listFindVariablesUsed(walkthrough, stepIndex);
+  const resolvedNodes = new Map(knownNodes);
+  for (const name of names.filter((one) => !knownNodes.has(one))) {
+    const describeMissingNode = (reason: string) =>
+      `This step needs a node as its "${name}", and there is none. ${reason}`.trim();
+    const condition = parsePlainPath(substituteVariables(walkthrough.find?.[name] ?? '', resolvedNodes));
     // This cannot happen in a valid walkthrough, because the parser rejects such a path.
     if (condition === null) return describeMissingNode('');
     const { state, message } = evaluateViewCondition(condition, view);
     const lookup = lookUpViewPath(getLabFacts(view), condition.path);
     const [value] = lookup.kind === 'values' ? lookup.values : [];
     if (state !== 'done' || value === undefined) return describeMissingNode(message);
-    const takenNodes = names.map((other) => resolved.get(other));
+    const takenNodes = names.map((other) => resolvedNodes.get(other));
     const node = chooseNode(value, takenNodes);
     if (node === undefined) return describeMissingNode(toCheckSentence(describeUnmetValue(value, condition)));
-    resolved.set(name, node);
+    resolvedNodes.set(name, node);
   }
-  return resolved;
+  return resolvedNodes;
 }
 
 /**
- * Returns the node that a value names. For a list, returns the node of the first item that passes the path's filters
- * (`kept`), responds, and is not taken.
- * @param taken the nodes that other variables of the step have resolved to
+ * Returns the node that a value names. For a list, returns the node of the first item that passes the path's filters,
+ * responds, and is not taken.
+ * @param takenNodes the nodes that other variables of the step have resolved to
  */
-function chooseNode({ value, list }: ViewValue, taken: readonly (string | undefined)[]): string | undefined {
+function chooseNode({ value, list }: ViewValue, takenNodes: readonly (string | undefined)[]): string | undefined {
   if (list === undefined) return String(value);
   // Skip items that do not respond, because their fields are stale, unless the path filters by `answers`.
   const filtersByAnswers = list.where.some(({ key }) => key === 'answers');
   const usableItems = list.kept.filter(({ answers }) => answers !== false || filtersByAnswers);
-  return usableItems.map((item) => String(item['node'] ?? item['name'])).find((node) => !taken.includes(node));
+  return usableItems.map((item) => String(item['node'] ?? item['name'])).find((node) => !takenNodes.includes(node));
 }
 
 /** Parses a condition that is only a path, without `not` or a comparison. Returns null for anything else. */
@@ -151,7 +152,7 @@ function parsePlainPath(path: string): ViewCondition | null {
 }
 
 /** Returns a deep copy of plain data with `change` applied to every string. */
-function mapTexts<T>(data: T, change: (text: string) => string): T {
+function mapStrings<T>(data: T, change: (text: string) => string): T {
   if (data === undefined) return data;
   return JSON.parse(JSON.stringify(data), (_key, value: unknown) =>
     typeof value === 'string' ? change(value) : value,

@@ -5,7 +5,7 @@ import type { ReportProblem } from './problems.ts';
 export interface FenceInfo {
   /** The language in lower case; empty if there is none. */
   readonly language: string;
-  /** The node as the author wrote it, or `quorate` for a command of Quorate. Null if the fence names neither. */
+  /** Where the command runs: a node as the author wrote it, or `quorate` for Quorate's own CLI. Null if not given. */
   readonly on: string | null;
   /** The variable in which the command's output is saved. */
   readonly save: string | null;
@@ -27,14 +27,14 @@ export const isTranscriptLanguage = (language: string): boolean =>
  * Matches the valueless attributes of site generators such as Docusaurus and MkDocs, which are ignored. Examples:
  * `showLineNumbers`, `no-copy`, a file name (`app.sh`), or a label in brackets.
  */
-const foreignAttribute =
+const foreignAttributePattern =
   /^(?:(?:show|no)?-?line-?(?:numbers|nums|nos)|numberLines|(?:no-?)?(?:copy|wrap|highlight)|frame|collapse|expandable|lines|hljs|\S*[./]\S*|\[.*\])$/i;
 
 /**
  * Matches a node or an option with stray punctuation, e.g. `[fails]` or `node-1/node-2`, so that it is reported instead
  * of being ignored as an attribute or file name.
  */
-const punctuatedOption = /^\W*(?:(?:node-\d+|fails|volatile)\W*\d*)+$/;
+const punctuatedOptionPattern = /^\W*(?:(?:node-\d+|fails|volatile)\W*\d*)+$/;
 
 /** Whether a word is meant as a node, even if it is misspelt: `node-1`, `node1`, `n1`, `$leader` or `quorate`. */
 const looksLikeNode = (word: string) =>
@@ -44,62 +44,62 @@ const looksLikeNode = (word: string) =>
  * Parses the info string of a code fence in a walkthrough, e.g. `bash node-1 save=token`: an optional language, a node,
  * and options. Each word after the language is one of these:
  * - An option: `fails`, `volatile` or `save=NAME`.
- * - A node, either bare or as `node=…`.
+ * - A node, either bare or as `node=…`, `on=…` or `host=…`.
  * - An unknown word, which is an error in a command.
  * - An option that Quorate does not support, such as `timeout=5`, which gets a warning.
  * - An attribute of another program, such as `title="x"`, which is skipped.
- * @param add reports an error
- * @param warn reports a warning
  */
-export function parseFenceInfo(info: string, add: ReportProblem, warn: ReportProblem): FenceInfo {
+export function parseFenceInfo(info: string, reportError: ReportProblem, reportWarning: ReportProblem): FenceInfo {
   const words = splitInfoString(info);
   const first = words[0] ?? '';
-  // The first word is the language, unless it is a node or an option. `n3` and `quote` resemble a node and `quorate`,
-  // but are languages.
+  // The first word is the language, unless it is a node or an option. The languages `n3` and `quote` would pass for
+  // misspellings of `node-3` and `quorate`, so they are excepted.
   const isFirstANode = looksLikeNode(first) && !/^(?:n\d+|quote)$/.test(first);
   const isFirstAnOption = /^(?:node|on|save)=/.test(first);
   const hasLanguage = !isFirstANode && !isFirstAnOption;
   // Takes the name alone, e.g. `bash` from `.bash`.
   const language = hasLanguage ? (/^\.?([\w+#-]*)/.exec(first)?.[1] ?? '').toLowerCase() : '';
-  const result = { language, on: null as string | null, save: null as string | null, fails: false, volatile: false };
+  const fence = { language, on: null as string | null, save: null as string | null, fails: false, volatile: false };
   const unknownWords: string[] = [];
   const unsupportedOptions: string[] = [];
   for (const word of words.slice(hasLanguage ? 1 : 0)) {
     const [, key = word, value] = /^([\w-]+)=["']?(.*?)["']?$/s.exec(word) ?? [];
     // A word is bare (`node-1`, `fails`), or has a key and a value (`node=node-1`, `save=token`).
     const isBareWord = value === undefined;
-    const namedNode = /^(?:node|on|host)$/.test(key) ? (value ?? '') : '';
-    const node = isBareWord ? word : namedNode;
+    const nodeOptionValue = /^(?:node|on|host)$/.test(key) ? (value ?? '') : '';
+    const isNodeOption = nodeOptionValue !== '';
+    const node = isBareWord ? word : nodeOptionValue;
     const isUnknownOption = isBareWord
-      ? !foreignAttribute.test(word) || punctuatedOption.test(word)
-      : isNearOption(key);
-    if (word === 'fails' || word === 'volatile') result[word] = true;
+      ? !foreignAttributePattern.test(word) || punctuatedOptionPattern.test(word)
+      : looksLikeOptionKey(key);
+    if (word === 'fails' || word === 'volatile') fence[word] = true;
     else if (key === 'save' && /^[A-Za-z_]\w*$/.test(value ?? '')) {
-      if (result.save !== null) warn('Only the last `save` of a command counts.');
-      result.save = value ?? null;
-    } else if (looksLikeNode(node) || namedNode !== '') {
-      if (result.on !== null) add('A command runs on one node.', `Write another fence for ${node}.`);
-      result.on ??= node;
+      if (fence.save !== null) reportWarning('Only the last `save` of a command counts.');
+      fence.save = value ?? null;
+    } else if (looksLikeNode(node) || isNodeOption) {
+      if (fence.on !== null) reportError('A command runs on one node.', `Write another fence for ${node}.`);
+      fence.on ??= node;
     } else if (isUnknownOption) unknownWords.push(word);
     else if (/^(?:user|as|timeout|cwd|dir|env|wait|retry|expect)$/.test(key)) unsupportedOptions.push(word);
   }
-  // Take any other word in the position of the node as a node, e.g. `leader` or `all`, because it is most likely meant
-  // as one.
-  if (result.on === null && isShellLanguage(language) && /^[\w-]+$/.test(unknownWords[0] ?? ''))
-    result.on = unknownWords.shift() ?? null;
-  if (result.on !== null || isShellLanguage(language))
+  // In a shell fence without a node, the first unknown word, e.g. `leader` or `all`, is most likely meant as the node.
+  if (fence.on === null && isShellLanguage(language) && /^[\w-]+$/.test(unknownWords[0] ?? ''))
+    fence.on = unknownWords.shift() ?? null;
+  const isCommand = fence.on !== null || isShellLanguage(language);
+  if (isCommand)
     for (const word of unknownWords)
-      add(`"${word}" is not an option of a command.`, 'Available: `save=NAME`, `fails` and `volatile`.');
-  if (result.on !== null)
-    for (const word of unsupportedOptions) warn(`"${word}" has no effect.`, 'Write it into the command.');
-  return result;
+      reportError(`"${word}" is not an option of a command.`, 'Available: `save=NAME`, `fails` and `volatile`.');
+  if (fence.on !== null)
+    for (const word of unsupportedOptions) reportWarning(`"${word}" has no effect.`, 'Write it into the command.');
+  return fence;
 }
 
 /**
  * Whether an attribute's key looks like a misspelt option, e.g. `saveAs`, `fail`, `output`, or a scrambled `save` such
  * as `svae`.
  */
-const isNearOption = (key: string) => /^(?:sav|fail|volat|var$|out(?:put)?$)/i.test(key) || /^[save]{4}$/.test(key);
+const looksLikeOptionKey = (key: string) =>
+  /^(?:sav|fail|volat|var$|out(?:put)?$)/i.test(key) || /^[save]{4}$/.test(key);
 
 /**
  * Splits an info string into words. Within braces, e.g. `{.bash #id node=node-1}`, only a language, a node and options

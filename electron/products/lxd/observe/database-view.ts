@@ -35,7 +35,7 @@ export interface LxdServer {
 
 export interface DqliteDatabaseFacts {
   readonly servers: readonly LxdServer[];
-  /** The rows of the table `nodes`, or null while they are unknown. */
+  /** The rows of the table `nodes`, one for each member, or null while they are unknown. */
   readonly rows: readonly SqlResultRow[] | null;
   /** Returns whether the named condition has persisted for the given number of milliseconds. */
   readonly hasPersisted: HasPersisted;
@@ -47,10 +47,13 @@ export interface DqliteDatabaseFacts {
  */
 export function findLxdNodeByAddress(servers: readonly LxdServer[], address: string): string | null {
   const host = parseRaftHost(address);
-  const reported = servers.find(({ daemon }) => daemon?.address === address);
-  const server = reported ?? servers.find(({ node }) => [...getLabelledAddresses(node).values()].includes(host));
+  const serverReportingAddress = servers.find(({ daemon }) => daemon?.address === address);
+  const server =
+    serverReportingAddress ?? servers.find(({ node }) => [...getLabelledAddresses(node).values()].includes(host));
   return server?.node.node ?? null;
 }
+
+const isCut = (node: FoundNode): boolean => listDetachedAddresses(node).length > 0;
 
 /** Whether this server is the leader according to its own dqlite, which notices when it loses the majority. */
 export function isDqliteLeader({ dqlite, self }: Pick<DaemonFacts, 'dqlite' | 'self'>): boolean {
@@ -63,14 +66,15 @@ export function isDqliteLeader({ dqlite, self }: Pick<DaemonFacts, 'dqlite' | 's
  * does not list the other. The leader that lists more servers is taken as that of the lab's cluster.
  */
 export function listForeignLxdNodes(servers: readonly LxdServer[]): readonly string[] {
-  const running = servers.flatMap(({ node, daemon }) =>
+  const respondingServers = servers.flatMap(({ node, daemon }) =>
     node.state === 'running' && daemon?.answers === true ? [{ node, daemon }] : [],
   );
-  // The leaders whose nodes are not cut, the one that lists the most servers first.
-  const [labLeader, ...otherLeaders] = running
-    .filter(({ node, daemon }) => isDqliteLeader(daemon) && listDetachedAddresses(node).length === 0)
-    .map(({ daemon }) => daemon)
-    .toSorted((a, b) => (b.raft?.length ?? 0) - (a.raft?.length ?? 0));
+  const connectedLeaders = respondingServers
+    .filter(({ node, daemon }) => isDqliteLeader(daemon) && !isCut(node))
+    .map(({ daemon }) => daemon);
+  const [labLeader, ...otherLeaders] = connectedLeaders.toSorted(
+    (a, b) => (b.raft?.length ?? 0) - (a.raft?.length ?? 0),
+  );
   if (labLeader === undefined) return [];
   const doesNotList = (server: DaemonFacts, other: DaemonFacts) =>
     server.raft?.every(({ address }) => address !== other.self?.address) === true;
@@ -79,7 +83,7 @@ export function listForeignLxdNodes(servers: readonly LxdServer[]): readonly str
     .map(({ self }) => self?.address);
   // A follower of the lab's cluster can still name a reinstalled node as its leader, so a follower only counts as
   // foreign if it does not list the lab's leader.
-  return running
+  return respondingServers
     .filter(
       ({ daemon }) =>
         daemon !== labLeader &&
@@ -93,11 +97,11 @@ export function listForeignLxdNodes(servers: readonly LxdServer[]): readonly str
 export function findLeaderServerList(servers: readonly LxdServer[]): readonly RaftNode[] | null {
   const foreignNodes = listForeignLxdNodes(servers);
   // Of two servers that claim to lead, prefer the one whose node is not cut.
-  const leading = servers
+  const leader = servers
     .filter(({ node }) => node.state === 'running' && !foreignNodes.includes(node.node))
     .toSorted((a, b) => listDetachedAddresses(a.node).length - listDetachedAddresses(b.node).length)
     .find(({ daemon }) => daemon !== null && isDqliteLeader(daemon));
-  return leading?.daemon?.raft ?? null;
+  return leader?.daemon?.raft ?? null;
 }
 
 /**
@@ -137,24 +141,23 @@ export function buildDqliteDatabaseView({
       const leaderEntry =
         leaderServerList?.find(({ address }) => findLxdNodeByAddress(servers, address) === node.node) ?? null;
       const isForeign = foreignNodes.includes(node.node);
-      const former = isForeign ? null : classifyFormerMember(node.node, ownEntry, leaderEntry);
+      const formerMemberKind = isForeign ? null : classifyFormerMember(node.node, ownEntry, leaderEntry);
+      // The daemon's API can be down while its database responds, e.g. during its start, so the database's response
+      // counts. On a cut node, the database cannot be polled, because its address is gone. There the daemon's response
+      // counts.
+      const isResponsive = isCut(node) ? daemon?.answers : daemon?.databaseAnswers;
       return buildDqliteReplica({
         node: node.node,
         state: node.state,
         detached: listDetachedAddresses(node),
-        // While the daemon starts, or waits for the upgrade of other members, its database responds and the API does
-        // not. The dqlite server of a disconnected node cannot be polled, because the node's address is gone, so the
-        // daemon's response counts there.
-        answers:
-          node.state === 'running' &&
-          (listDetachedAddresses(node).length > 0 ? daemon?.answers : daemon?.databaseAnswers) === true,
+        answers: node.state === 'running' && isResponsive === true,
         asking: api.asking === true,
         lastAnswerAt: daemon?.lastAnswerAt ?? null,
         raft: daemon?.raft ?? null,
         self: isForeign ? ownEntry : (leaderEntry ?? ownEntry),
         dqlite: daemon?.dqlite ?? null,
         metadata: daemon?.metadata ?? null,
-        ...(former === null ? {} : { former }),
+        ...(formerMemberKind === null ? {} : { former: formerMemberKind }),
         pending: rows?.some((row) => row['state'] === pendingJoinState && isRowOfNode(row, node.node)) === true,
         nodeAt: (address) => findLxdNodeByAddress(servers, address),
       });

@@ -12,11 +12,11 @@ import { listNodesWithAcceptedCertificates, type ClusterEvidence } from './evide
 import type { LxdSources } from './sources.ts';
 
 /** The timeout for a probe from one follower to another. */
-const linkTimeoutMs = 8000;
+const peerProbeTimeoutMs = 8000;
 
 /**
- * Adds the results of the network probes to the database view, and returns it with their warnings. The watch calls it
- * for every observation.
+ * Adds the results of the network probes to the database view, and returns that view with the probes' warnings. The
+ * observer calls it for every observation.
  */
 export type MemberProbe = (database: DatabaseView, evidence: ClusterEvidence, leader: string | null) => ProbedDatabase;
 
@@ -31,23 +31,23 @@ export function createMemberProbe(
 ): MemberProbe {
   // The returned function updates these two with each observation, and the probes read them in the background.
   let nodesWithAcceptedCertificates: readonly string[] = [];
-  let listCauses: (node: string) => ReturnType<typeof listLxdKnownCauses> = () => [];
-  const serves = (node: string) => daemons.get(node)?.serves === true;
+  let listKnownFailureCauses: (node: string) => ReturnType<typeof listLxdKnownCauses> = () => [];
+  const isServing = (node: string) => daemons.get(node)?.serves === true;
   const addClientResults = probeClients(lab, {
     getAddress: ({ node, address }) =>
-      serves(node) && address !== null ? getClientUrl(daemons.get(node)?.clientAddress ?? null, address) : null,
+      isServing(node) && address !== null ? getClientUrl(daemons.get(node)?.clientAddress ?? null, address) : null,
     attempt: (attempt) => tryLxdWrite(attempt, sources),
-    explain: ({ node, quote, error }) => explainError(quote, listCauses(node), error.reason),
+    explain: ({ node, quote, error }) => explainError(quote, listKnownFailureCauses(node), error.reason),
     canRunOn: (node) => nodesWithAcceptedCertificates.includes(node),
   });
   const addPeerResults = probePeers(lab, {
     code: 'member/no-link',
     isCheap: false,
-    includes: (node) => nodesWithAcceptedCertificates.includes(node) && serves(node),
+    includes: (node) => nodesWithAcceptedCertificates.includes(node) && isServing(node),
     findBlockage: async ({ address }, sockets) => {
       try {
         await tryToReachDaemon(
-          { sockets, address: `https://${address}`, timeout: linkTimeoutMs * sockets.timeoutFactor },
+          { sockets, address: `https://${address}`, timeout: peerProbeTimeoutMs * sockets.timeoutFactor },
           sources,
         );
         return null;
@@ -60,9 +60,12 @@ export function createMemberProbe(
   });
   return (database, evidence, leader) => {
     nodesWithAcceptedCertificates = listNodesWithAcceptedCertificates(evidence, leader);
-    listCauses = (node) => listLxdKnownCauses({ lab: lab.request.name, evidence, leader }, node);
-    const probed = addClientResults(database);
-    const { databases, warnings } = addPeerResults({ databases: [probed.database], warnings: probed.warnings });
+    listKnownFailureCauses = (node) => listLxdKnownCauses({ lab: lab.request.name, evidence, leader }, node);
+    const withClientResults = addClientResults(database);
+    const { databases, warnings } = addPeerResults({
+      databases: [withClientResults.database],
+      warnings: withClientResults.warnings,
+    });
     return { database: databases[0] ?? database, warnings };
   };
 }

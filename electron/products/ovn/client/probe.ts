@@ -19,13 +19,9 @@ import { requestFromPeer } from './peer-session.ts';
 import { parseTransactResults } from './canary-rows.ts';
 import type { TlsFiles } from './test-client.ts';
 
-const ports = { nb: 6641, sb: 6642 } as const;
-/**
- * How long a successful TLS probe stays valid before it is repeated. `nb` and `sb` apply to the leader of that
- * database, and `follower` to the other servers. `client` applies to a probe that tests the certificate of one node's
- * client.
- */
-const successValidityMs = { nb: 9000, sb: 19_000, follower: 59_000, client: 600_000 } as const;
+const defaultPorts = { nb: 6641, sb: 6642 } as const;
+/** How long a successful TLS probe stays valid before it is repeated, by what it tests. */
+const successValidityMs = { leader: { nb: 9000, sb: 19_000 }, follower: 59_000, clientCertificate: 600_000 } as const;
 
 /** The keys in `external_ids` of Open vSwitch that hold the server addresses of each database. */
 export const remoteKeys = { nb: 'ovn-nb', sb: 'ovn-remote' } as const;
@@ -61,20 +57,20 @@ export interface OvsdbAttempt {
  * request on an open socket. That is too much for an idle lab to spend on each server every few seconds.
  */
 export class TlsProbeThrottle {
-  readonly #lastSuccess = new Map<string, { readonly at: Millis; readonly state: string }>();
+  readonly #lastSuccess = new Map<string, { readonly at: Millis; readonly fingerprint: string }>();
 
   constructor(private readonly now: () => Millis) {}
 
   /**
-   * Runs an attempt, unless the last one to this server succeeded within `validityMs` and in the same `state`.
-   * @param state a fingerprint of everything that is cheap to read and could change the result
+   * Runs an attempt, unless the last one with this key succeeded within `validityMs` and had the same fingerprint.
+   * @param fingerprint a summary of everything that is cheap to read and could change the result
    */
-  async run(server: string, state: string, validityMs: number, attempt: () => Promise<void>): Promise<void> {
-    const last = this.#lastSuccess.get(server);
-    if (last?.state === state && this.now() - last.at < validityMs) return;
-    this.#lastSuccess.delete(server);
+  async run(key: string, fingerprint: string, validityMs: number, attempt: () => Promise<void>): Promise<void> {
+    const last = this.#lastSuccess.get(key);
+    if (last?.fingerprint === fingerprint && this.now() - last.at < validityMs) return;
+    this.#lastSuccess.delete(key);
     await attempt();
-    this.#lastSuccess.set(server, { at: this.now(), state });
+    this.#lastSuccess.set(key, { at: this.now(), fingerprint });
   }
 }
 
@@ -89,7 +85,7 @@ export function getOvsdbClientAddress(
   node: string,
 ): string | null {
   const host = findNodeAddress(nodes.findByName(node), 'mgmt');
-  return host === null ? null : `${clients.getTls(node) === null ? 'tcp' : 'ssl'}:${host}:${ports[id]}`;
+  return host === null ? null : `${clients.getTls(node) === null ? 'tcp' : 'ssl'}:${host}:${defaultPorts[id]}`;
 }
 
 /**
@@ -109,14 +105,8 @@ export function formatAllRemotes(
 
 /**
  * Creates the probe with which `probeClients` checks that clients can use the servers of the Northbound or the
- * Southbound. `attempt` tries a write that is aborted, and `explain` turns a failure into advice. The probe uses OVN's
- * default port on the management network; override `getAddress` if clients use another address.
- *
- * The fields of an attempt or a failure:
- * - `node` has the server, and `from` has the client.
- * - `acceptsWrites` is true if the server accepts writes.
- * - `configuredOn` lists the nodes that have configured this address, if it is not the default one.
- * - `loginOf` is the node whose client certificate is tested. It is missing if the attempt tests the server.
+ * Southbound. It tries a write that is aborted, and turns a failure into advice. It uses OVN's default port on the
+ * management network; override `getAddress` if clients use another address.
  * @param getRemotes returns a node's list of server addresses (see {@link remoteKeys}), if the node's clients use it
  */
 export function createOvsdbProbe(
@@ -131,53 +121,50 @@ export function createOvsdbProbe(
   const { name: labName } = lab.request;
   const throttle = new TlsProbeThrottle(lab.now);
   /**
-   * Returns the fingerprint for `TlsProbeThrottle`: the server's address, its node's id and start time, and its
-   * listeners and certificate. The listeners and the certificate are not read for the server that accepts writes,
-   * because that server is probed often anyway.
+   * Returns a server's fingerprint for the throttle. It omits the listeners and the certificate of a server that
+   * accepts writes, because that server is probed often anyway.
    */
   const readFingerprint = async ({ node, address, acceptsWrites }: ClientTarget) => {
-    const { id: nodeId = '', since } = lab.nodes.findByName(node) ?? {};
+    const { id: nodeId = '', since: startedAt } = lab.nodes.findByName(node) ?? {};
     const sockets = lab.sockets(nodeId);
-    const certificate = clients.serverCertificate?.(id) ?? clients.getTls(node)?.certificate ?? '';
+    const certificatePath = clients.serverCertificate?.(id) ?? clients.getTls(node)?.certificate ?? '';
     const settings = acceptsWrites
       ? null
-      : await Promise.all([readListeners(sockets, database), readCertificate(sockets, certificate)]);
-    return JSON.stringify([address, nodeId, since, settings]);
+      : await Promise.all([readListeners(sockets, database), readCertificate(sockets, certificatePath)]);
+    return JSON.stringify([address, nodeId, startedAt, settings]);
   };
   const getAddress = (node: string) => getOvsdbClientAddress(lab, clients, id, node);
   return {
     getAddress: ({ node }) => getAddress(node),
     getConfiguredAddress: (from, { address }) => findMismatchedRemote(getRemotes(from), address),
-    // Whether each node's client has a certificate of its own, which then has to be tested separately.
+    // Each node's client has its own certificate. It needs a separate test only if the servers use other certificates.
     hasOwnLogin: clients.serverCertificate !== undefined,
     // The probe of the Northbound already tests these client certificates.
     sharesLogins: id === 'sb',
     attempt: async (attempt) => {
-      const { node, address, from, acceptsWrites, loginOf, sockets } = attempt;
+      const { node: serverNode, address, from, acceptsWrites, loginOf: certificateOwner, sockets } = attempt;
       try {
-        const isBackup = !acceptsWrites && !hasVotes(database);
+        const isRaftDatabase = hasVotes(database);
+        const isBackup = !acceptsWrites && !isRaftDatabase;
         const runAttempt = () => attemptOvsdb(attempt, { database: id, tls: clients.getTls(from), isBackup });
-        // Plain TCP is cheap, so it is not throttled. Nor is an address that only certain clients have configured. The
-        // other attempts are throttled for each client certificate, or for each server.
+        // Plain TCP is cheap, so it is not throttled. Nor is an address that only certain clients have configured.
         if (!address.startsWith('ssl:') || attempt.configuredOn !== undefined) await runAttempt();
-        else if (loginOf !== undefined) {
-          const certificate = await readCertificate(sockets, clients.getTls(loginOf)?.certificate ?? '');
-          await throttle.run(`${loginOf} to ${node}`, certificate ?? '', successValidityMs.client, runAttempt);
-        } else
-          await throttle.run(
-            `${node} from ${from}`,
-            await readFingerprint(attempt),
-            acceptsWrites ? successValidityMs[id] : successValidityMs.follower,
-            runAttempt,
-          );
+        else if (certificateOwner !== undefined) {
+          const certificate = await readCertificate(sockets, clients.getTls(certificateOwner)?.certificate ?? '');
+          const validityMs = successValidityMs.clientCertificate;
+          await throttle.run(`${certificateOwner} to ${serverNode}`, certificate ?? '', validityMs, runAttempt);
+        } else {
+          const validityMs = acceptsWrites ? successValidityMs.leader[id] : successValidityMs.follower;
+          await throttle.run(`${serverNode} from ${from}`, await readFingerprint(attempt), validityMs, runAttempt);
+        }
       } catch (error) {
-        // The listener settings of the server can explain these two errors. They are read here, because `explain` is
-        // synchronous.
+        // The listener settings of the server can explain these two errors. They are read here, because
+        // `explainFailure` is synchronous.
         // oxlint-disable-next-line quorate/own-words -- the words of the C library and of ovsdb-server
         if (!(error instanceof LabError) || !/Connection refused|read only mode/.test(error.message)) throw error;
-        const server = lab.nodes.findByName(node);
+        const server = lab.nodes.findByName(serverNode);
         const listeners = server === undefined ? null : await readListeners(lab.sockets(server.id), database);
-        const failedServer = { lab: labName, node, address, database, clients };
+        const failedServer = { lab: labName, node: serverNode, address, database, clients };
         const advice = listeners === null ? null : suggestListenerRepair(failedServer, error.message, listeners);
         if (advice !== null) adviceByError.set(error, advice);
         throw error;
@@ -189,8 +176,8 @@ export function createOvsdbProbe(
           adviceByError.get(error) ??
           explainError(quote, listCertificateCauses({ lab: labName, node, address, database, clients }, quote.node))
         );
-      // The nodes in `configuredOn` have a wrong protocol or port for this server. The advice replaces each address in
-      // their setting, e.g. `tcp:172.28.31.11:6640`, by the default address of that host.
+      // These clients have a wrong protocol or port for this server. Advise the default address for each of their
+      // remotes.
       const clientNode = configuredOn.includes(quote.node) ? quote.node : (configuredOn[0] ?? quote.node);
       const correctedRemotes = (getRemotes(clientNode) ?? '').replaceAll(
         /(?:tcp|ssl):([\d.]+):\d+/g,

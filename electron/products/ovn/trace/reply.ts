@@ -13,8 +13,8 @@ import type { DatapathTraversal } from './trace-output.ts';
  */
 
 /**
- * The forward path of a packet that was delivered. A passage is the packet's way through one switch or router in
- * ovn-trace's output.
+ * The forward path of a packet that was delivered. Its passages through switches and routers come from ovn-trace's
+ * output, and its hops are what the user sees of them.
  */
 export interface ForwardPath {
   readonly probe: TraceProbe;
@@ -31,10 +31,11 @@ export function buildReplyProbe(network: LogicalNetwork, { probe, passages, hops
   const lastHop = hops.at(-1);
   // The reply starts at the port by which the packet left the last switch. This also holds if a router replies.
   const replyPort = ports.get(hops.findLast(({ kind }) => kind === 'switch')?.outPort ?? '');
-  const replyingRouter = lastHop?.kind === 'router' ? ports.get(lastHop.inPort ?? '') : undefined;
+  const replyingRouterPort = lastHop?.kind === 'router' ? ports.get(lastHop.inPort ?? '') : undefined;
   if (replyPort?.kind !== 'switch' || replyPort.port === probe.from.port) return null;
   const isMulticast = getMulticastMac(probe.from.owner, probe.destination) !== null;
-  const hasNoReceiver = replyPort.port.peer !== null && replyingRouter === undefined;
+  const leadsToSwitchOrRouter = replyPort.port.peer !== null;
+  const hasNoReceiver = leadsToSwitchOrRouter && replyingRouterPort === undefined;
   if (isMulticast || hasNoReceiver) return null;
   const arrivedPacket = passages.reduce<PacketHeaders>(
     (packet, passage) => applyTranslations(packet, passage, replyPort),
@@ -43,8 +44,8 @@ export function buildReplyProbe(network: LogicalNetwork, { probe, passages, hops
   // A router addresses its reply to the previous router on the path, if the last switch was entered from one.
   const lastSwitchInPort = ports.get(hops.findLast(({ kind }) => kind === 'switch')?.inPort ?? '');
   const previousRouterPort = ports.get(lastSwitchInPort?.port.peer ?? '');
-  const nextMac = replyingRouter === undefined ? null : (previousRouterPort?.port.mac ?? null);
-  return buildReplyFrom(network, replyPort, { probe, arrived: arrivedPacket }, nextMac);
+  const routerNextHopMac = replyingRouterPort === undefined ? null : (previousRouterPort?.port.mac ?? null);
+  return buildReplyFrom(network, replyPort, { probe, arrived: arrivedPacket }, routerNextHopMac);
 }
 
 /**
@@ -55,21 +56,23 @@ export const predictReplyProbe = (network: LogicalNetwork, probe: TraceProbe): T
   probe.to?.kind === 'switch' ? buildReplyFrom(network, probe.to, { probe, arrived: probe }, null) : null;
 
 /**
- * Builds the reply from a port to a packet as it arrived there.
- * @param nextMac the MAC address to which a router sends its own reply; null for a workload
+ * Builds the reply that the port `from` sends.
+ * @param probe the packet as it was sent
+ * @param arrivedPacket the same packet as it arrived, after any translations
+ * @param routerNextHopMac the MAC address to which a router sends its own reply; null for a workload
  */
 function buildReplyFrom(
   network: LogicalNetwork,
   from: TraceProbe['from'],
   { probe, arrived }: { readonly probe: TraceProbe; readonly arrived: PacketHeaders },
-  nextMac: string | null,
+  routerNextHopMac: string | null,
 ): TraceProbe {
   const ports = indexPortsByName(network);
+  const replyingRouterMac = ports.get(from.port.peer ?? '')?.port.mac;
+  const originalDestinationMac = 'mac' in probe.nextHop ? probe.nextHop.mac : '';
   const reply = {
     protocol: probe.protocol,
-    // The MAC address of the replying router, or else of the port, or else the one to which the packet was sent.
-    sourceMac:
-      ports.get(from.port.peer ?? '')?.port.mac ?? from.port.mac ?? ('mac' in probe.nextHop ? probe.nextHop.mac : ''),
+    sourceMac: replyingRouterMac ?? from.port.mac ?? originalDestinationMac,
     source: arrived.destination,
     sourcePort: arrived.port ?? 0,
     destination: arrived.source,
@@ -78,14 +81,14 @@ function buildReplyFrom(
   } as const;
   // A reply on the sender's own switch goes straight to the sender's MAC address.
   const isNeighbour = from.owner === probe.from.owner && reply.destination === probe.source;
-  const mac = isNeighbour ? probe.sourceMac : nextMac;
+  const mac = isNeighbour ? probe.sourceMac : routerNextHopMac;
   const replyNextHop = mac === null ? resolveNextHop(network, ports, from, reply) : { mac };
   return { ...reply, from, to: { kind: 'switch', ...probe.from }, nextHop: replyNextHop };
 }
 
 /**
  * Returns a packet as it leaves a switch or router, after NAT and load balancing.
- * @param receiver shows which backend ovn-trace has picked
+ * @param receiver the port that the packet finally reached, which shows which backend a load balancer has picked
  */
 function applyTranslations(packet: PacketHeaders, { flows }: DatapathTraversal, receiver: OwnedPort): PacketHeaders {
   const captureAll = (action: RegExp) => flows.flatMap(({ actions }) => action.exec(actions)?.[1] ?? []);
@@ -108,30 +111,30 @@ function applyTranslations(packet: PacketHeaders, { flows }: DatapathTraversal, 
 }
 
 /**
- * Creates the function with which `simulatePacket` undoes source NAT for the reply: each router that has changed the
- * source on the forward path restores that address as the reply's destination. Each call undoes one NAT. It returns the
- * index of the reply's passage through that router (`at`), and the translated packet with which the trace resumes
- * there. It returns null if no NAT is left, or if the reply does not enter that router by a port with a MAC address.
+ * Creates the function with which `simulatePacket` undoes source NAT for the reply. A router that has changed the
+ * source on the forward path restores the earlier address as the reply's destination.
+ * Each call undoes one NAT, and returns where and with which packet the trace resumes. It returns null if no NAT is
+ * left, or if the reply does not enter that router by a port with a MAC address.
  */
 export function createNatReversal(network: LogicalNetwork, forwardPath: ForwardPath) {
   const ports = indexPortsByName(network);
-  const pendingNats: { readonly router: string; readonly inner: string; readonly outer: string }[] = [];
+  const pendingNats: { readonly routerId: string; readonly sourceBefore: string; readonly sourceAfter: string }[] = [];
   for (const { inPort, flows } of forwardPath.passages) {
-    // `inner` is the source address before this router's NAT, and `outer` is the address after it.
-    const outer = findSnatAddress(flows);
-    const inner = pendingNats.at(-1)?.outer ?? forwardPath.probe.source;
-    if (outer !== undefined) pendingNats.push({ router: ports.get(inPort)?.owner.id ?? '', inner, outer });
+    const sourceAfter = findSnatAddress(flows);
+    const sourceBefore = pendingNats.at(-1)?.sourceAfter ?? forwardPath.probe.source;
+    if (sourceAfter !== undefined)
+      pendingNats.push({ routerId: ports.get(inPort)?.owner.id ?? '', sourceBefore, sourceAfter });
   }
   return (packet: PacketHeaders, passages: readonly DatapathTraversal[]): MissingTranslation | null => {
     // The reply meets the routers in reverse order, so each call undoes the last NAT that is left.
     const nat = pendingNats.pop();
-    const passageIndex = passages.findIndex(({ inPort }) => ports.get(inPort)?.owner.id === nat?.router);
+    const passageIndex = passages.findIndex(({ inPort }) => ports.get(inPort)?.owner.id === nat?.routerId);
     const mac = ports.get(passages[passageIndex]?.inPort ?? '')?.port.mac;
     if (nat === undefined || mac === undefined || mac === null) return null;
     return {
       at: passageIndex,
-      flows: [{ stage: 'lr_in_unsnat', priority: 0, match: '', actions: `ct_dnat(${nat.inner});` }],
-      packet: { ...packet, destination: nat.inner },
+      flows: [{ stage: 'lr_in_unsnat', priority: 0, match: '', actions: `ct_dnat(${nat.sourceBefore});` }],
+      packet: { ...packet, destination: nat.sourceBefore },
       mac,
       note: 'ovn-trace does not undo NAT. Quorate goes on with the address that the sender has',
     };
@@ -152,7 +155,7 @@ export function createReplyUncertaintyCheck(
   const ports = indexPortsByName(network);
   const matchedRowIds = new Set(forwardPath.hops.flatMap((hop) => hop.matched));
   const statelessAcls = network.acls.filter(({ id, action }) => action === 'allow-stateless' && matchedRowIds.has(id));
-  const translators = listTranslators(ports, forwardPath.passages);
+  const dnatIngressPorts = listDnatIngressPorts(ports, forwardPath.passages);
   return (passage: DatapathTraversal): string | null => {
     const ingress = ports.get(passage.inPort);
     if (ingress?.kind !== 'switch') return null;
@@ -162,15 +165,19 @@ export function createReplyUncertaintyCheck(
     const earlierOwners = replyPassages
       .slice(0, replyPassages.indexOf(passage))
       .map(({ inPort }) => ports.get(inPort)?.owner);
-    const router = translators.find((one) => one.kind === 'router' && earlierOwners.includes(one.owner));
-    return router !== undefined && !isTracked && ingress.owner.acls.length > 0
-      ? `Its ACLs see the source that ${getRowTitle(router.owner)} gives back to the answer, which ovn-trace does not know`
+    const earlierDnatRouterPort = dnatIngressPorts.find(
+      (one) => one.kind === 'router' && earlierOwners.includes(one.owner),
+    );
+    return earlierDnatRouterPort !== undefined && !isTracked && ingress.owner.acls.length > 0
+      ? `Its ACLs see the source that ${getRowTitle(earlierDnatRouterPort.owner)} gives back to the answer, which ovn-trace does not know`
       : null;
   };
 }
 
-/** Lists the switches and routers that have changed the destination with the help of the connection tracker. */
-const listTranslators = (ports: PortsByName, passages: readonly DatapathTraversal[]): readonly OwnedPort[] =>
+/**
+ * Returns the ingress port of each switch or router that has changed the destination through the connection tracker.
+ */
+const listDnatIngressPorts = (ports: PortsByName, passages: readonly DatapathTraversal[]): readonly OwnedPort[] =>
   passages
     .filter(({ flows }) => flows.some(({ actions }) => /^ct_(dnat\w*\([\da-f]|lb\w*\(backends)/m.test(actions)))
     .flatMap(({ inPort }) => ports.get(inPort) ?? []);
@@ -184,11 +191,11 @@ export function checkReplyPassesNat(
   forwardPath: ForwardPath,
   hops: readonly TraceHop[],
 ): readonly TraceHop[] {
-  const bypassedTranslator = listTranslators(indexPortsByName(network), forwardPath.passages).find(
+  const bypassedDnatPort = listDnatIngressPorts(indexPortsByName(network), forwardPath.passages).find(
     ({ owner }) => !hops.some(({ id }) => id === owner.id),
   );
   const lastHop = hops.at(-1);
-  if (bypassedTranslator === undefined || lastHop?.state !== 'passed') return hops;
-  const text = `The answer has not passed ${getRowTitle(bypassedTranslator.owner)}, so it does not come from ${forwardPath.probe.destination}`;
+  if (bypassedDnatPort === undefined || lastHop?.state !== 'passed') return hops;
+  const text = `The answer has not passed ${getRowTitle(bypassedDnatPort.owner)}, so it does not come from ${forwardPath.probe.destination}`;
   return hops.with(-1, { ...lastHop, state: 'dropped', text });
 }

@@ -3,38 +3,41 @@ import { plural } from '../../../../shared/text/sentences.ts';
 import { formatMessageField, type CapturedRpcRequest } from './json-rpc.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
-/**
- * How a captured Raft message is shown. `words` are the parts of its text, of which empty ones are dropped. `kind`
- * tells routine heartbeats and elections from other messages. `role` is what the message reveals about its sender.
- */
+/** How a captured Raft message is shown. Its non-empty `textParts` are joined to its text. */
 type MessageDescription = Partial<Omit<ProtocolMessage, 'name' | 'text'>> & { readonly words: readonly string[] };
 
 const formatTerm = (fields: Fields) =>
   fields['term'] === undefined ? '' : `term ${formatMessageField(fields['term'])}`;
 const formatEntries = (count: number) => `${count} ${plural(count, 'entry', 'entries')}`;
 
-/**
- * Describes the role that a message reveals about its sender. `order` sorts a server's roles in time. Each term has
- * three places: 0 for requesting votes, 1 for leading, and 2 for following or requesting pre-votes (a pre-vote does not
- * increase the term).
- */
-function describeRole(fields: Fields, role: 'leader' | 'candidate' | 'follower'): NonNullable<ProtocolMessage['role']> {
-  let orderInTerm = 2;
-  if (role === 'leader') orderInTerm = 1;
-  else if (role === 'candidate' && fields['is_prevote'] !== true) orderInTerm = 0;
+/** The order in which a server can take its roles within one term. */
+const termPhases = { requestingVotes: 0, leading: 1, following: 2 } as const;
+const phasesPerTerm = 3;
+
+/** Describes the role that a message reveals about its sender, with an `order` that sorts a server's roles in time. */
+function describeSenderRole(
+  fields: Fields,
+  role: 'leader' | 'candidate' | 'follower',
+): NonNullable<ProtocolMessage['role']> {
+  // A pre-vote does not increase the term, so a request for one belongs to the last phase of the old term.
+  let phase: number = termPhases.following;
+  if (role === 'leader') phase = termPhases.leading;
+  else if (role === 'candidate' && fields['is_prevote'] !== true) phase = termPhases.requestingVotes;
   const term = typeof fields['term'] === 'number' ? fields['term'] : 0;
-  const order = 3 * term + orderInTerm;
+  const order = phasesPerTerm * term + phase;
   return { text: `${role}, ${formatTerm(fields)}`, glyph: role === 'follower' ? 'voter' : role, order };
 }
 
 function describeAppendRequest(fields: Fields): MessageDescription {
-  const count = Array.isArray(fields['log']) ? fields['log'].length : 0;
+  const entryCount = Array.isArray(fields['log']) ? fields['log'].length : 0;
   const content =
-    count === 0 ? 'heartbeat' : `${formatEntries(count)} after ${formatMessageField(fields['prev_log_index'])}`;
+    entryCount === 0
+      ? 'heartbeat'
+      : `${formatEntries(entryCount)} after ${formatMessageField(fields['prev_log_index'])}`;
   return {
     words: [content, formatTerm(fields)],
-    kind: count === 0 ? 'routine' : 'other',
-    role: describeRole(fields, 'leader'),
+    kind: entryCount === 0 ? 'routine' : 'other',
+    role: describeSenderRole(fields, 'leader'),
   };
 }
 
@@ -45,7 +48,7 @@ function describeAppendRequest(fields: Fields): MessageDescription {
 function describeAppendReply(fields: Fields): MessageDescription {
   const { result, comment, n_entries: count } = fields;
   if (result !== 'OK') return { words: [formatMessageField(result), formatMessageField(comment), formatTerm(fields)] };
-  const role = describeRole(fields, 'follower');
+  const role = describeSenderRole(fields, 'follower');
   if (typeof count === 'number' && count > 0) return { words: ['OK', formatEntries(count), formatTerm(fields)], role };
   return { words: ['OK', formatTerm(fields)], kind: 'routine', role };
 }
@@ -54,13 +57,13 @@ const formatPreVote = (fields: Fields) => (fields['is_prevote'] === true ? 'pre-
 
 function describeVoteRequest(fields: Fields): MessageDescription {
   const transfer = fields['leadership_transfer'] === true ? 'leadership transfer' : '';
-  const words = [
+  const textParts = [
     formatPreVote(fields),
     transfer,
     formatTerm(fields),
     `last entry ${formatMessageField(fields['last_log_index'])}`,
   ];
-  return { words, kind: 'election', role: describeRole(fields, 'candidate') };
+  return { words: textParts, kind: 'election', role: describeSenderRole(fields, 'candidate') };
 }
 
 /**

@@ -36,7 +36,7 @@ export class PostgresClient {
   readonly #client: pg.Client;
   readonly #stream: Duplex;
   #isLoggedIn = false;
-  readonly #ready: Promise<unknown>;
+  readonly #login: Promise<unknown>;
   #endReason: string | null = null;
   /** The previous query. Queries are chained, because a session runs one at a time. */
   #previousQuery: Promise<unknown> = Promise.resolve();
@@ -66,12 +66,12 @@ export class PostgresClient {
     this.#client.on('error', (error) => recordEnd(error.message));
     this.#client.on('connect', () => (this.#isLoggedIn = true));
     this.#client.on('end', () => recordEnd('end of file'));
-    this.#ready = this.#client.connect().catch((error: unknown) => {
+    this.#login = this.#client.connect().catch((error: unknown) => {
       recordEnd(getErrorMessage(error));
       throw error;
     });
     // Avoid an unhandled rejection. A failed login is reported by each query instead.
-    this.#ready.catch(() => undefined);
+    this.#login.catch(() => undefined);
   }
 
   get ended(): boolean {
@@ -108,7 +108,7 @@ export class PostgresClient {
   }
 
   async #run(statement: string | PreparedStatement, values: readonly unknown[]): Promise<PostgresResult> {
-    await this.#ready;
+    await this.#login;
     const config = typeof statement === 'string' ? { text: statement } : statement;
     const query = this.#previousQuery.then(() =>
       this.#client.query<Record<string, unknown>>({ ...config, values: [...values] }),
@@ -120,7 +120,7 @@ export class PostgresClient {
 }
 
 /**
- * Whether a login that failed with this message may succeed with the opposite setting of `tls`. libpq tries both
+ * Whether a login that failed with this message may succeed with the opposite setting of `usesTls`. libpq tries both
  * (`sslmode=prefer`), because `pg_hba.conf` may allow only one.
  */
 export const mayBeTlsMismatch = (reason: string): boolean => /pg_hba\.conf|does not support SSL/.test(reason);

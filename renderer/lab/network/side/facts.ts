@@ -7,12 +7,11 @@ import { networkWords } from '../words.ts';
 const words = networkWords.side;
 const labels = words.facts;
 
-/**
- * A name and a value, in the form that side/facts.svelte displays. `plain` marks prose, as opposed to a value from OVN.
- */
+/** A name and a value, in the form that side/facts.svelte displays. */
 interface Fact {
   readonly name: string;
   readonly value: string;
+  /** True for Quorate's own wording, as opposed to a value from OVN. */
   readonly plain?: boolean;
 }
 
@@ -20,17 +19,15 @@ const proseFact = (name: string, value: string): Fact => ({ name, value, plain: 
 
 /** Lists the single-valued properties of a switch, router or port for the side panel. Empty ones are omitted. */
 export function listNetworkObjectFacts(network: IndexedNetwork, object: NetworkObject): readonly Fact[] {
-  const specificFacts = object.port === null ? listOwnerFacts(object) : listPortFacts(network, object);
+  const specificFacts = object.port === null ? listSwitchOrRouterFacts(object) : listPortFacts(network, object);
   const { id, name, alias } = getNorthboundRow(object);
   // An object with an alias is titled by the alias, so its real name needs a fact.
   const ovnNameFact = { name: labels.inOvn, value: alias === undefined ? '' : name };
   return [...specificFacts, ovnNameFact, { name: labels.id, value: id }].filter(({ value }) => value !== '');
 }
 
-/**
- * Lists the facts of a switch or router, called the owner of its ports. `pinnedTo` is a router's only chassis, if any.
- */
-function listOwnerFacts({ kind, owner }: NetworkObject): readonly Fact[] {
+/** Lists the facts of a switch or router. A router may be pinned to one chassis. */
+function listSwitchOrRouterFacts({ kind, owner }: NetworkObject): readonly Fact[] {
   if (kind === 'switch') return [{ name: labels.subnets, value: owner.subnets.join(' ') }];
   const { enabled, pinnedTo } = owner;
   const node = pinnedTo === null ? '' : getChassisLabel(pinnedTo);
@@ -41,9 +38,9 @@ function listOwnerFacts({ kind, owner }: NetworkObject): readonly Fact[] {
   ];
 }
 
-function listPortFacts(network: IndexedNetwork, owned: OwnedPort): readonly Fact[] {
-  const { kind, port } = owned;
-  const status = getPortStatus(network, owned);
+function listPortFacts(network: IndexedNetwork, ownedPort: OwnedPort): readonly Fact[] {
+  const { kind, port } = ownedPort;
+  const status = getPortStatus(network, ownedPort);
   if (kind === 'router')
     return [
       proseFact(labels.state, status.text),
@@ -51,17 +48,18 @@ function listPortFacts(network: IndexedNetwork, owned: OwnedPort): readonly Fact
       { name: labels.mac, value: port.mac },
     ];
   const node = port.boundTo === null ? '' : getChassisLabel(port.boundTo);
-  const stateLabel = port.state === null ? '' : networkWords.states[port.state];
-  const statusText = status.tone === 'fault' ? status.text : stateLabel;
-  const state = port.state === 'node-down' ? words.nodeDown(node) : statusText;
+  let stateText = port.state === null ? '' : networkWords.states[port.state];
+  if (port.state === 'node-down') stateText = words.nodeDown(node);
+  else if (status.tone === 'fault') stateText = status.text;
   // The IP and MAC addresses get their own facts only if the configured addresses do not already show them.
   const configuredAddresses = port.addresses.join(' ').split(' ');
+  const areIpsShown = port.ips.every((ip) => configuredAddresses.includes(ip));
   return [
-    proseFact(labels.state, state),
+    proseFact(labels.state, stateText),
     proseFact(labels.boundTo, node),
     proseFact(labels.type, port.type === '' ? labels.workload : port.type),
     { name: labels.addresses, value: port.addresses.join(', ') },
-    { name: labels.ips, value: port.ips.every((ip) => configuredAddresses.includes(ip)) ? '' : port.ips.join(' ') },
+    { name: labels.ips, value: areIpsShown ? '' : port.ips.join(' ') },
     { name: labels.mac, value: port.mac === null || configuredAddresses.includes(port.mac) ? '' : port.mac },
     { name: labels.security, value: port.portSecurity.join(', ') },
   ];

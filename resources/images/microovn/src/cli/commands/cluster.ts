@@ -31,20 +31,20 @@ export const clusterCommand: MicroOvnCommand = {
           defaultValue: String(DEFAULT_TOKEN_SECONDS),
         },
       ],
-      run: add,
+      run: runAdd,
     },
     {
       name: 'bootstrap',
       short: 'Form a new cluster with this node as its first member',
       args: exactArgs(0),
-      run: bootstrap,
+      run: runBootstrap,
     },
     {
       name: 'join',
       usage: 'TOKEN',
       short: 'Join a cluster with a token from one of its members',
       args: exactArgs(1),
-      run: join,
+      run: runJoin,
     },
     {
       name: 'list',
@@ -58,7 +58,7 @@ export const clusterCommand: MicroOvnCommand = {
           defaultValue: 'table',
         },
       ],
-      run: list,
+      run: runList,
     },
     {
       name: 'remove',
@@ -68,29 +68,29 @@ export const clusterCommand: MicroOvnCommand = {
       flags: [
         { name: 'force', shorthand: 'f', kind: 'bool', usage: 'Remove the records of a member that does not answer' },
       ],
-      run: remove,
+      run: runRemove,
     },
     {
       name: 'sql',
       usage: 'QUERY',
       short: 'Not available: this cluster database does not support SQL',
       raw: true,
-      run: sql,
+      run: runSql,
     },
   ],
 };
 
-async function bootstrap({ daemon, ...environment }: MicroOvnInvocation): Promise<void> {
-  const body = { action: 'bootstrap', name: environment.hostName(), address: ownAddress(environment) } as const;
+async function runBootstrap({ daemon, ...environment }: MicroOvnInvocation): Promise<void> {
+  const body = { action: 'bootstrap', name: environment.hostName(), address: getOwnAddress(environment) } as const;
   await daemon.call('POST /core/control', { body, timeout: CONTROL_TIMEOUT_SECONDS });
 }
 
-async function join({ daemon, args: [token = ''], ...environment }: MicroOvnInvocation): Promise<void> {
-  const body = { action: 'join', name: environment.hostName(), address: ownAddress(environment), token } as const;
+async function runJoin({ daemon, args: [token = ''], ...environment }: MicroOvnInvocation): Promise<void> {
+  const body = { action: 'join', name: environment.hostName(), address: getOwnAddress(environment), token } as const;
   await daemon.call('POST /core/control', { body, timeout: CONTROL_TIMEOUT_SECONDS });
 }
 
-async function add({ daemon, args: [name = ''], flags, out }: MicroOvnInvocation): Promise<void> {
+async function runAdd({ daemon, args: [name = ''], flags, out }: MicroOvnInvocation): Promise<void> {
   out(`${await issueToken(daemon, name, flags.number('timeout'))}\n`);
 }
 
@@ -109,26 +109,26 @@ export async function issueToken(
       body: { name, expireAfterSeconds: lifetimeSeconds },
     });
     return token;
-  } catch (thrown) {
-    throw prefixCommandError(thrown, `unable to add server to microcluster, name ${goQuote(name)} is taken:\n`);
+  } catch (error) {
+    throw prefixCommandError(error, `unable to add server to microcluster, name ${goQuote(name)} is taken:\n`);
   }
 }
 
-async function remove({ daemon, args: [name = ''], flags }: MicroOvnInvocation): Promise<void> {
+async function runRemove({ daemon, args: [name = ''], flags }: MicroOvnInvocation): Promise<void> {
   const query = flags.bool('force') ? { force: 'true' as const } : {};
   // A leaving member first leaves its databases, which takes up to 30 s for each.
   await daemon.call('DELETE /core/1.0/cluster/:name', { params: { name }, query, timeout: 120 });
 }
 
-async function list({ daemon, flags, out }: MicroOvnInvocation): Promise<void> {
+async function runList({ daemon, flags, out }: MicroOvnInvocation): Promise<void> {
   const format = flags.text('format');
-  const render = FORMATS.get(format);
-  if (render === undefined) throw new CommandError(`Invalid format ${goQuote(format)}`);
+  const formatMembers = FORMATTERS.get(format);
+  if (formatMembers === undefined) throw new CommandError(`Invalid format ${goQuote(format)}`);
   // The daemon waits for each member that does not respond.
-  out(render(await daemon.call('GET /core/1.0/cluster', { timeout: 300 })));
+  out(formatMembers(await daemon.call('GET /core/1.0/cluster', { timeout: 300 })));
 }
 
-const FORMATS: ReadonlyMap<string, (members: readonly ClusterMember[]) => string> = new Map([
+const FORMATTERS: ReadonlyMap<string, (members: readonly ClusterMember[]) => string> = new Map([
   ['table', (members) => formatFramedTable(toTable(members))],
   ['compact', (members) => formatCompactTable(toTable(members))],
   ['csv', (members) => formatCsvTable(toTable(members))],
@@ -149,7 +149,7 @@ function toTable(members: readonly ClusterMember[]): TextTable {
     name,
     address,
     role,
-    fingerprint(certificate),
+    computeFingerprint(certificate),
     status,
   ]);
   return {
@@ -180,7 +180,7 @@ function toDetailFields(member: ClusterMember) {
 }
 
 /** Returns the SHA-256 of a PEM certificate in lower-case hex. */
-function fingerprint(certificate: string): string {
+function computeFingerprint(certificate: string): string {
   return createHash('sha256').update(new X509Certificate(certificate).raw).digest('hex');
 }
 
@@ -188,13 +188,13 @@ function fingerprint(certificate: string): string {
  * Returns the address `ip:port` of this node.
  * @throws CommandError if no interface has a usable address
  */
-function ownAddress(environment: Pick<MicroOvnInvocation, 'hostAddress'>): string {
+function getOwnAddress(environment: Pick<MicroOvnInvocation, 'hostAddress'>): string {
   const address = environment.hostAddress();
   if (address === null) throw new CommandError('no interface of this host has an address to listen on');
   return appendDaemonPort(address);
 }
 
-async function sql(): Promise<void> {
+async function runSql(): Promise<void> {
   throw new CommandError(
     'cluster sql is not available: the cluster database of this microovn is an OVSDB database, which does not support SQL. ' +
       'To read it: ovsdb-client dump unix:/var/snap/microovn/common/run/cluster/db.sock MicroOVN',
