@@ -15,8 +15,8 @@ import { setStatusLine } from './lib/status-line.ts';
  * The last step of the setup: builds the missing node images, or the images named as arguments, so that the first
  * deploy does not have to. In a terminal, stderr shows the progress. The exit codes are those of the `quorate` command.
  * - `--next`: also builds the images to which nodes can be upgraded.
- * - `--base`: only gets the Debian base image, and prints `{ tag }` or `{ error }` as JSON. With `--stdin`, imports it
- *   from a tar archive of Debian 13 that mmdebstrap wrote.
+ * - `--base`: only gets the Debian base image.
+ * - `--base --stdin`: imports the base image from a tar archive of Debian 13 on stdin.
  */
 // Searches for the container engine, and holds the connection to it.
 const engineWatch = new EngineWatch();
@@ -30,9 +30,9 @@ const images = new Images({
   externalSources: recipes.images,
 });
 
-/** Makes sure that the Debian base image exists, and returns its tag. With `isOnStdin`, imports it from stdin first. */
-async function ensureBaseImage(isOnStdin: boolean): Promise<string> {
-  if (isOnStdin)
+/** Makes sure that the Debian base image exists, and returns its tag. */
+async function ensureBaseImage(importsFromStdin: boolean): Promise<string> {
+  if (importsFromStdin)
     await engine.images.import(
       { tag: await images.tag('base:trixie'), tar: await slimBaseTar(process.stdin) },
       abortController.signal,
@@ -41,8 +41,8 @@ async function ensureBaseImage(isOnStdin: boolean): Promise<string> {
 }
 
 /** Handles `--base`: gets the base image, and prints `{ tag }` or `{ error }` as JSON. */
-async function prepareBase(isOnStdin: boolean): Promise<void> {
-  const result = await ensureBaseImage(isOnStdin).then(
+async function prepareBase(importsFromStdin: boolean): Promise<void> {
+  const result = await ensureBaseImage(importsFromStdin).then(
     (tag) => ({ tag }),
     (error: unknown) => ({ error: toWireError(error) }),
   );
@@ -54,22 +54,24 @@ async function prepareBase(isOnStdin: boolean): Promise<void> {
  * Builds the named images, and prints the tag and the build time of each. Then prints the failures, and sets the exit
  * code.
  */
-async function prepareNodeImages(names: readonly string[]): Promise<void> {
+async function prepareNodeImages(imageNames: readonly string[]): Promise<void> {
   const build = async (name: string) => {
     const startedAt = performance.now();
-    await images.prebuild(name, showProgress, abortController.signal).finally(() => showProgress(''));
-    process.stderr.write(`  ${await images.tag(name)} (${((performance.now() - startedAt) / 1000).toFixed(1)} s)\n`);
+    await images.prebuild(name, showProgress, abortController.signal).finally(clearProgress);
+    const tag = await images.tag(name);
+    const elapsedSeconds = (performance.now() - startedAt) / 1000;
+    process.stderr.write(`  ${tag} (${elapsedSeconds.toFixed(1)} s)\n`);
   };
-  const failures = await buildImagesInOrder(names, build, abortController.signal);
+  const failures = await buildImagesInOrder(imageNames, build, abortController.signal);
   const errors = [...failures.values()].map(toWireError);
   // Images with the same parent image fail with the same error, so each distinct text is printed once.
-  const texts = errors.map(({ message, detail, fix }) =>
-    [message, detail, fix && `→ ${fix}`].filter(Boolean).join('\n'),
+  const errorTexts = errors.map(({ message, detail, fix }) =>
+    [message, detail, fix ? `→ ${fix}` : ''].filter(Boolean).join('\n'),
   );
-  for (const text of new Set(texts)) process.stderr.write(`\n${text}\n`);
+  for (const text of new Set(errorTexts)) process.stderr.write(`\n${text}\n`);
   if (failures.size > 0) process.stderr.write(`\nNot built: ${[...failures.keys()].join(', ')}.\n`);
-  const code = abortController.signal.aborted ? 'cancelled' : errors[0]?.code;
-  if (code !== undefined) process.exitCode = getExitCodeForError(code);
+  const errorCode = abortController.signal.aborted ? 'cancelled' : errors[0]?.code;
+  if (errorCode !== undefined) process.exitCode = getExitCodeForError(errorCode);
 }
 
 /**
@@ -78,8 +80,9 @@ async function prepareNodeImages(names: readonly string[]): Promise<void> {
  */
 function resolveImageName(name: string): string {
   const recipe = recipes.get(name);
-  // Only recipe folders have a version; built-in recipes have none.
-  return recipe?.version === undefined ? name : recipe.image;
+  // Only recipe folders have a version.
+  const isRecipeFolder = recipe?.version !== undefined;
+  return isRecipeFolder ? recipe.image : name;
 }
 
 /** Replaces the progress line. Prints nothing if stderr is not a terminal, since a log only needs the results. */
@@ -87,13 +90,17 @@ function showProgress(line: string): void {
   setStatusLine(process.stderr, line === '' ? '' : `    ${line.trim()}`);
 }
 
+function clearProgress(): void {
+  showProgress('');
+}
+
 try {
   const options = { base: { type: 'boolean' }, stdin: { type: 'boolean' }, next: { type: 'boolean' } } as const;
   const { values, positionals } = parseArgs({ options, allowPositionals: true });
-  const names =
+  const imageNames =
     positionals.length > 0 ? positionals.map(resolveImageName) : listPrebuiltImages(recipes, values.next === true);
   await engineWatch.check();
-  await (values.base === true ? prepareBase(values.stdin === true) : prepareNodeImages(names));
+  await (values.base === true ? prepareBase(values.stdin === true) : prepareNodeImages(imageNames));
 } finally {
   await engineWatch.close();
 }

@@ -221,7 +221,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   const walkthroughs = createWalkthroughs({ client, engine, labs, recipes, terminals: terminals.shells });
   const challengeRecords = openChallengeRecords(getStateFolder(thisHost()));
   // Runs a background job. `notice-challenge` waits until the fault of a challenge has been noticed.
-  // `guard-timed-links` ends the link faults that have a duration when their time is up.
+  // `guard-timed-links` makes link faults with a duration permanent if their end would lose data.
   const runJob: Workbench['runJob'] = async (job, lab) => {
     if (job === 'notice-challenge')
       return targets.checkAll().then(() => challenges.waitUntilNoticed(lab, shutdown.signal));

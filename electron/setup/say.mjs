@@ -6,7 +6,7 @@ export function say(text) {
 }
 
 /**
- * Runs a step and prints how long it took.
+ * Runs a step and prints how long it took. Other files use the type `Run` for such a function.
  * @typedef {(title: string, work: () => Promise<string>) => Promise<string>} Run
  * @param {string} title
  * @param {() => Promise<string | void>} work can return a short remark to print
@@ -55,8 +55,8 @@ export function runQuietly(command, args, options = {}) {
   return new Promise((resolve, reject) => {
     const child = spawn(command, args, { ...options, stdio: ['ignore', 'pipe', 'pipe'] });
     let output = '';
-    // Only the last 16,000 characters are kept.
-    const collect = (data) => (output = (output + data).slice(-16_000));
+    const maxOutputChars = 16_000;
+    const collect = (data) => (output = (output + data).slice(-maxOutputChars));
     child.stdout.on('data', collect);
     child.stderr.on('data', collect);
     child.on('error', reject);
@@ -71,9 +71,9 @@ export function runQuietly(command, args, options = {}) {
 }
 
 /**
- * Spawn options for a program that cleans up at its first signal and exits at once at its second. In its own process
- * group it gets a Ctrl+C only once, forwarded by {@link waitForChildExit}. Not used on Windows, where `detached` would
- * open another console.
+ * Spawn options that put a program in its own process group. It then gets a Ctrl+C only once, from
+ * {@link waitForChildExit}, and not also from the terminal. This matters for programs that skip their cleanup at a
+ * second signal. On Windows, `detached` would open another console, so it stays off.
  */
 export const ownProcessGroupOptions = { detached: process.platform !== 'win32' };
 
@@ -111,7 +111,8 @@ export function waitForChildExit(child) {
   let forwardedAt = -Infinity;
   const forward = (signal) => {
     // One Ctrl+C arrives twice: from the terminal and from npm.
-    if (performance.now() - forwardedAt < 1000) return;
+    const isDuplicate = performance.now() - forwardedAt < 1000;
+    if (isDuplicate) return;
     forwardedAt = performance.now();
     child.kill(signal);
   };

@@ -14,17 +14,18 @@ export const listSuiteNames = (suites) => [...new Set(suites.map(({ name }) => n
  */
 export function choose(available, args) {
   const requestedNames = args.filter((arg) => !yesFlags.includes(arg));
+  const selectsAll = requestedNames.length === 0;
   return {
-    chosen: available.filter(({ name }) => requestedNames.length === 0 || requestedNames.includes(name)),
+    chosen: available.filter(({ name }) => selectsAll || requestedNames.includes(name)),
     unknown: requestedNames.filter((arg) => !listSuiteNames(available).includes(arg)),
   };
 }
 
 /**
- * Collects what has to be set up for these suites.
+ * Collects what has to be set up for these suites. A suite makes labs if it declares `images`: a list of names, or
+ * `all` for those of all recipes.
  * @param {readonly Suite[]} suites
- * @returns {{ packages: string[]; images: string[]; allRecipes: boolean; makesLabs: boolean }} `allRecipes`: the images
- *   of all recipes are needed, too
+ * @returns {{ packages: string[]; images: string[]; allRecipes: boolean; makesLabs: boolean }}
  */
 export function needsOf(suites) {
   return {
@@ -36,8 +37,8 @@ export function needsOf(suites) {
 }
 
 /**
- * Merges the suites of each queue into one suite that has all their files, and that takes the position of the first. A
- * queue is a name that suites share in order to run as one.
+ * Suites with the same `queue` run as one. Replaces each such group with one suite that has all their files, at the
+ * position of the first.
  * @param {readonly Suite[]} suites
  * @returns {Suite[]}
  */
@@ -45,8 +46,7 @@ export function joinQueues(suites) {
   return suites.flatMap((suite) => {
     if (suite.queue === undefined) return suite;
     const suitesInQueue = suites.filter(({ queue }) => queue === suite.queue);
-    return suite === suitesInQueue[0]
-      ? { ...suite, name: suite.queue, files: suitesInQueue.flatMap(({ files }) => files) }
-      : [];
+    const isFirstInQueue = suite === suitesInQueue[0];
+    return isFirstInQueue ? { ...suite, name: suite.queue, files: suitesInQueue.flatMap(({ files }) => files) } : [];
   });
 }

@@ -17,25 +17,25 @@
 
   /** The list of the user's labs on the home page. As rows, the labs are filtered and sorted by urgency. */
   interface Props {
-    engineAway: boolean;
+    isEngineUnavailable: boolean;
     /** The snapshots of all labs, which reveal the labs that are only partly restored. */
     snapshots: SnapshotList;
     /** Only labs with these words in their name, recipe or engine are shown. */
     filter: string;
     onScript: (lab: string) => void;
   }
-  let { engineAway, snapshots, filter, onScript }: Props = $props();
+  let { isEngineUnavailable, snapshots, filter, onScript }: Props = $props();
   const shell = getShell();
 
   /**
-   * How many rows watch their lab. The others show its last known state, because watching a lab costs its nodes CPU
-   * time.
+   * How many rows watch their lab. The others show its last known state, because watching a lab uses CPU time in its
+   * nodes.
    */
-  const maxLiveRows = 6;
+  const maxWatchedLabs = 6;
   const labs = $derived(shell.stores.labs);
-  const areCards = $derived((labs?.length ?? 0) <= mostCards);
+  const showsCards = $derived((labs?.length ?? 0) <= mostCards);
   const shownLabs = $derived.by(() => {
-    if (areCards) return labs ?? [];
+    if (showsCards) return labs ?? [];
     const matching = (labs ?? []).filter((lab) =>
       matchesFilter(filter, [lab.name, lab.recipe, lab.recipeTitle, lab.place]),
     );
@@ -45,15 +45,17 @@
   });
   const sortedNamesKey = $derived(String(shownLabs.map(({ name }) => name).sort()));
   /**
-   * The labs that are watched. They are chosen again only when the set of labs changes, which `sortedNamesKey` tracks.
-   * A change of order must not count: watching a lab changes what is known about it, and so its position.
+   * The labs that are watched. They are only chosen again when the set of labs changes, not their order, because
+   * watching a lab can itself change its position.
    */
-  const liveLabNames = $derived(
-    sortedNamesKey === '' ? [] : untrack(() => shownLabs.slice(0, maxLiveRows).map(({ name }) => name)),
-  );
+  const watchedLabNames = $derived.by(() => {
+    // Reading the key makes it the only dependency.
+    const hasLabs = sortedNamesKey !== '';
+    return hasLabs ? untrack(() => shownLabs.slice(0, maxWatchedLabs).map(({ name }) => name)) : [];
+  });
 </script>
 
-{#if engineAway && (labs === null || labs.length === 0)}
+{#if isEngineUnavailable && (labs === null || labs.length === 0)}
   <Empty title={words.home.unknownLabs} text={words.home.unknownLabsText} />
 {:else if labs === null}
   <p class="waiting dim"><Mark kind="run" />{words.home.loadingLabs}</p>
@@ -62,14 +64,14 @@
 {:else if shownLabs.length === 0}
   <p class="waiting dim" role="status">{words.home.noLabMatches(filter)}</p>
 {:else}
-  <ul class={areCards ? 'cards' : 'rows'}>
+  <ul class={showsCards ? 'cards' : 'rows'}>
     {#each shownLabs as lab (lab.name)}
       <LabRow
         {lab}
-        isCard={areCards}
-        live={liveLabNames.includes(lab.name)}
-        restoring={snapshots.findPartialRestore(lab.name)}
-        onScript={() => onScript(lab.name)}
+        isCard={showsCards}
+        isLive={watchedLabNames.includes(lab.name)}
+        partlyRestoredSnapshot={snapshots.findPartialRestore(lab.name)}
+        onShowScript={() => onScript(lab.name)}
       />
     {/each}
   </ul>

@@ -11,35 +11,39 @@
   }
   let { file, startsOpen }: Props = $props();
 
-  const text = words.recipe;
-  let open = $state(untrack(() => startsOpen));
+  const recipeWords = words.recipe;
+  let isOpen = $state(untrack(() => startsOpen));
   let showsWholeFile = $state(false);
+  const hasDiff = $derived(file.difference !== undefined);
+  const showsDiff = $derived(hasDiff && !showsWholeFile);
+  /** The CSS class of a line in a unified diff, by its first character. */
   const diffLineClasses: Readonly<Record<string, string>> = { '+': 'added', '-': 'removed', '@': 'place' };
 </script>
 
-{#snippet name()}
+{#snippet heading()}
   <code>{file.path}</code>
   {#if file.change !== undefined}<span class="t12" class:news={file.change !== 'same'}>
-      {text.changes[file.change]}
+      {recipeWords.changes[file.change]}
     </span>{/if}
 {/snippet}
 
+<!-- A file whose contents cannot be shown as text is only listed with its size. -->
 {#if file.text === null}
-  <p class="unshown">{@render name()} <span class="t12 c-warn">{text.notShown(file.bytes)}</span></p>
+  <p class="unshown">{@render heading()} <span class="t12 c-warn">{recipeWords.notShown(file.bytes)}</span></p>
 {:else}
-  <details bind:open>
-    <summary>{@render name()}</summary>
+  <details bind:open={isOpen}>
+    <summary>{@render heading()}</summary>
     <!-- Long lines wrap, so that no code can be hidden far to the right. -->
-    {#if open && (file.difference === undefined || showsWholeFile)}
+    {#if isOpen && !showsDiff}
       <pre class="listing" role="group" aria-label={file.path}>{file.text}</pre>
-    {:else if open}
-      <div class="listing" role="group" aria-label={text.difference(file.path)}>
+    {:else if isOpen}
+      <div class="listing" role="group" aria-label={recipeWords.difference(file.path)}>
         {#each file.difference ?? [] as line, index (index)}<p class={diffLineClasses[line.charAt(0)]}>{line}</p>{/each}
       </div>
     {/if}
-    {#if file.difference !== undefined}
+    {#if hasDiff}
       <Button small kind="quiet" onclick={() => (showsWholeFile = !showsWholeFile)}>
-        {showsWholeFile ? text.onlyChanges : text.wholeFile}
+        {showsWholeFile ? recipeWords.onlyChanges : recipeWords.wholeFile}
       </Button>
     {/if}
   </details>

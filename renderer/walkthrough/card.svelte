@@ -1,5 +1,8 @@
 <script lang="ts" module>
-  /** The card's style. `featured`: the main suggestion on Home. `next`: a small card. `row`: an entry in a list. */
+  /**
+   * How a walkthrough is presented. `featured`: as the main suggestion on Home. `next`: as a small box that suggests
+   * what to do next. `row`: as an entry in a list.
+   */
   export type CardForm = 'featured' | 'next' | 'row';
 </script>
 
@@ -14,45 +17,52 @@
 
   /** A walkthrough on Home: its title, summary, duration and progress, with a button that starts or continues it. */
   interface Props {
-    card: WalkthroughCard;
+    walkthrough: WalkthroughCard;
     /** The walkthrough's position in the course, counted from 1. Omitted if it is not part of the course. */
-    number?: number | undefined;
-    form: CardForm;
-    /** Whether it can be started. False while no engine is available. */
-    enabled: boolean;
-    busy: boolean;
+    courseNumber?: number | undefined;
+    variant: CardForm;
+    /** False while no engine is available, or a walkthrough is starting. */
+    canStart: boolean;
+    isStarting: boolean;
     onStart: () => void;
   }
-  let { card, number, form, enabled, busy, onStart }: Props = $props();
+  let { walkthrough, courseNumber, variant, canStart, isStarting, onStart }: Props = $props();
 
   const text = words.walkthrough;
-  const doneSteps = $derived(card.progress?.done ?? 0);
-  const finished = $derived(isWalkthroughFinished(card));
+  const isRow = $derived(variant === 'row');
+  const isTitleTruncated = $derived(variant === 'next');
+  const doneStepCount = $derived(walkthrough.progress?.done ?? 0);
+  const finished = $derived(isWalkthroughFinished(walkthrough));
   const startLabel = $derived(finished ? text.again : text.start);
-  const buttonLabel = $derived(isWalkthroughInProgress(card) ? text.resume : startLabel);
+  const buttonLabel = $derived(isWalkthroughInProgress(walkthrough) ? text.resume : startLabel);
 </script>
 
-<li class={form === 'row' ? 'listed' : form}>
-  {#if number !== undefined}
+<li class={isRow ? 'listed' : variant}>
+  {#if courseNumber !== undefined}
     <span class="number" class:finished aria-hidden="true">
-      {#if finished}<Icon icon={Check} size={14} />{:else}{number}{/if}
+      {#if finished}<Icon icon={Check} size={14} />{:else}{courseNumber}{/if}
     </span>
   {/if}
   <div class="grow">
-    <b class="title" class:cut={form === 'next'} title={form === 'next' ? card.title : undefined}>{card.title}</b>
-    <p class="sub" title={form === 'row' ? undefined : card.summary}>{card.summary}</p>
+    <b class="title" class:cut={isTitleTruncated} title={isTitleTruncated ? walkthrough.title : undefined}>
+      {walkthrough.title}
+    </b>
+    <p class="sub" title={isRow ? undefined : walkthrough.summary}>{walkthrough.summary}</p>
     <p class="facts">
-      {text.minutes(card.minutes)} · {text.needs(card.needs.nodes, card.recipeTitle)}
-      {#if finished}· {text.finished}{:else if doneSteps > 0}· {text.progress(doneSteps, card.steps.length)}{/if}
+      {text.minutes(walkthrough.minutes)} · {text.needs(walkthrough.needs.nodes, walkthrough.recipeTitle)}
+      {#if finished}· {text.finished}{:else if doneStepCount > 0}· {text.progress(
+          doneStepCount,
+          walkthrough.steps.length,
+        )}{/if}
     </p>
   </div>
   <Button
-    small={form === 'row'}
-    kind={form === 'featured' ? 'primary' : 'plain'}
-    {...form === 'row' ? {} : { icon: Play }}
-    disabled={!enabled}
-    {busy}
-    aria-label="{buttonLabel}: {card.title}"
+    small={isRow}
+    kind={variant === 'featured' ? 'primary' : 'plain'}
+    {...isRow ? {} : { icon: Play }}
+    disabled={!canStart}
+    busy={isStarting}
+    aria-label="{buttonLabel}: {walkthrough.title}"
     onclick={onStart}
   >
     {buttonLabel}

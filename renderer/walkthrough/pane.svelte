@@ -18,16 +18,10 @@
   import type { WalkthroughState } from './walkthrough-state.svelte.ts';
 
   /**
-   * The walkthrough pane at the left of the lab screen: the current step or the final page, a progress bar, and the
-   * buttons to go back, go on, or have Quorate do the step. There are two ways to change the step. `showStep` shows
-   * another step of the lab as it is, and `jump` first brings the lab into the state in which that step begins. To
-   * `solve` a step is to have Quorate run its commands.
+   * The walkthrough pane at the left of the lab screen: the current step or the closing summary, a progress bar, and
+   * the buttons to go back, go on, or have Quorate do the step.
    */
   interface Props {
-    /**
-     * The walkthrough's progress. `at` is the index of the current step, `end` is the final page once that is shown,
-     * and `work` is what Quorate is doing to the lab, if anything.
-     */
     view: WalkthroughView;
     walkthrough: WalkthroughState;
   }
@@ -37,39 +31,42 @@
 
   const text = words.walkthrough;
   let body = $state<HTMLElement | null>(null);
-  const isLastStep = $derived(view.at === view.steps.length - 1);
+  const stepIndex = $derived(view.at);
+  const showsSummary = $derived(view.end !== null);
+  const hasSkippedSteps = $derived(view.missed.length > 0);
+  /** True while the step cannot be shown, because a node that it names by role is not known yet. */
+  const isResolvingNodes = $derived(view.waiting);
+  const isLastStep = $derived(stepIndex === view.steps.length - 1);
   const isBusy = $derived(view.work !== null);
   /**
-   * Whether "Do it for me" is offered. A step with checks is finished when they are met, and any other step when all
-   * its commands are done.
+   * Whether there is anything left for "Do it for me" to run. A step with checks is finished when they are met, and any
+   * other step when all its commands are done.
    */
   const canSolve = $derived.by(() => {
     const commands = Object.values(view.commands);
     const hasChecks = Object.keys(view.checks).length > 0;
     return hasChecks ? commands.length > 0 && !view.complete : commands.some(({ state }) => state !== 'done');
   });
-  // `view.missed` has the indices of earlier steps that were not done.
-  const missedText = $derived(text.missed(view.missed.map((index) => index + 1)));
-  const pageKey = $derived(view.end === null ? view.step.id : '');
-  const title = $derived(view.end === null ? view.step.title : text.end);
-  const positionText = $derived(view.end === null ? text.step(view.title, view.at + 1, view.steps.length) : view.title);
+  const skippedStepsText = $derived(text.missed(view.missed.map((index) => index + 1)));
+  const pageKey = $derived(showsSummary ? '' : view.step.id);
+  const title = $derived(showsSummary ? text.end : view.step.title);
+  const positionText = $derived(showsSummary ? view.title : text.step(view.title, stepIndex + 1, view.steps.length));
   const nextButton = $derived.by(() => {
-    if (view.end !== null) return { title: text.keepLab, run: () => void walkthrough.leave() };
+    if (showsSummary) return { title: text.keepLab, run: () => void walkthrough.leave() };
     if (isLastStep) return { title: text.finish, run: () => walkthrough.finish() };
-    return { title: view.complete ? text.next : text.skip, run: () => walkthrough.showStep(view.at + 1) };
+    return { title: view.complete ? text.next : text.skip, run: () => walkthrough.showStep(stepIndex + 1) };
   });
-  /** The pane's menu. A step whose state of the lab is `saved` is fast to jump to. */
-  const items = $derived.by((): readonly MenuEntry[] => [
-    ...(view.end === null
-      ? [{ id: 'restart', title: text.restart, disabled: isBusy, run: () => void walkthrough.jump(view.at) }]
-      : []),
+  const menuEntries = $derived.by((): readonly MenuEntry[] => [
+    ...(showsSummary
+      ? []
+      : [{ id: 'restart', title: text.restart, disabled: isBusy, run: () => void walkthrough.jump(stepIndex) }]),
     {
       id: 'steps',
       title: text.startFrom,
-      items: view.steps.map(({ id, title, saved }, index) => ({
+      items: view.steps.map(({ id, title, saved: hasSnapshot }, index) => ({
         id,
         title: text.goTo(index + 1, title),
-        note: saved ? text.fast : text.slow,
+        note: hasSnapshot ? text.fast : text.slow,
         disabled: isBusy,
         run: () => void walkthrough.jump(index),
       })),
@@ -96,12 +93,14 @@
     <Notice kind="danger" urgent title={text.failed}>
       <p class="sub">
         <RichText text={view.error.message} />
-        <RichText advice text={view.error.fix ?? ''} />
-        {#if view.missed.length > 0}{missedText}{/if}
+        <RichText isAdvice text={view.error.fix ?? ''} />
+        {#if hasSkippedSteps}{skippedStepsText}{/if}
       </p>
       {#snippet actions()}
-        {#if view.waiting}<Button small onclick={() => walkthrough.showStep(view.at)}>{text.tryAgain}</Button>{/if}
-        <Button small onclick={() => void walkthrough.jump(view.at)}>{text.restart}</Button>
+        {#if isResolvingNodes}<Button small onclick={() => walkthrough.showStep(stepIndex)}>
+            {text.tryAgain}
+          </Button>{/if}
+        <Button small onclick={() => void walkthrough.jump(stepIndex)}>{text.restart}</Button>
       {/snippet}
       {#if view.error.detail}<Output text={view.error.detail} />{/if}
     </Notice>
@@ -118,7 +117,7 @@
   bind:body
 >
   {#snippet tools()}
-    <Menu {items} name={text.more}>
+    <Menu items={menuEntries} name={text.more}>
       {#snippet trigger()}<Icon icon={Ellipsis} />{/snippet}
     </Menu>
     <Button kind="quiet" small icon={X} name={text.close} onclick={() => walkthrough.show(false)} />
@@ -126,7 +125,7 @@
   {#snippet progress()}
     <ol class="steps">
       {#each view.steps as step, index (step.id)}
-        <li class={step.state} class:now={index === view.at && view.end === null} title={step.title}>
+        <li class={step.state} class:now={index === stepIndex && !showsSummary} title={step.title}>
           <span class="unseen">{step.title}: {text.state[step.state]}</span>
         </li>
       {/each}
@@ -136,34 +135,32 @@
   {#if view.problems.length > 0}
     <Problems title={text.mistakes} problems={view.problems} />
   {/if}
-  {#if view.end === null && view.missed.length > 0 && !view.complete && !isBusy}
+  {#if !showsSummary && hasSkippedSteps && !view.complete && !isBusy}
     <div class="missed" role="note">
-      <p class="t12">{missedText}</p>
-      <Button small onclick={() => void walkthrough.jump(view.at)}>{text.catchUp}</Button>
+      <p class="t12">{skippedStepsText}</p>
+      <Button small onclick={() => void walkthrough.jump(stepIndex)}>{text.catchUp}</Button>
     </div>
   {/if}
   {#if view.end !== null}<End {view} end={view.end} />
-  {:else if !view.waiting}{#key pageKey}<Blocks blocks={view.step.blocks} />{/key}
+  {:else if !isResolvingNodes}{#key pageKey}<Blocks blocks={view.step.blocks} />{/key}
   {:else if view.error === null}<p class="dim">{text.waiting}</p>{/if}
 
   {#snippet workTools()}
     {#if view.work?.kind === 'solve'}<Button small onclick={() => walkthrough.stop()}>{text.stop}</Button>{/if}
   {/snippet}
   {#snippet footer()}
-    {#if view.end !== null}
-      <Button disabled={isBusy} onclick={() => walkthrough.showStep(view.at)}>{text.back}</Button>
+    {#if showsSummary}
+      <Button disabled={isBusy} onclick={() => walkthrough.showStep(stepIndex)}>{text.back}</Button>
     {:else}
-      <Button disabled={isBusy || view.at === 0} onclick={() => walkthrough.showStep(view.at - 1)}>{text.back}</Button>
-      {#if canSolve && !view.waiting}
+      <Button disabled={isBusy || stepIndex === 0} onclick={() => walkthrough.showStep(stepIndex - 1)}>
+        {text.back}
+      </Button>
+      {#if canSolve && !isResolvingNodes}
         <Button kind="quiet" disabled={isBusy} onclick={() => void walkthrough.solve()}>{text.solve}</Button>
       {/if}
     {/if}
     <span class="right">
-      <Button
-        kind={view.complete && view.end === null ? 'primary' : 'plain'}
-        disabled={isBusy}
-        onclick={nextButton.run}
-      >
+      <Button kind={view.complete && !showsSummary ? 'primary' : 'plain'} disabled={isBusy} onclick={nextButton.run}>
         {nextButton.title}
       </Button>
     </span>

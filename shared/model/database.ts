@@ -3,8 +3,8 @@ import type { Observed } from './observed.ts';
 import type { Advice } from '../verdict/remedy.ts';
 
 /**
- * How a database replicates and chooses its leader, and the product's terms for that. The headline (`verdict`) depends
- * only on these traits, not on the product.
+ * How a database replicates and chooses its leader, and the product's terms for that. The headline depends only on
+ * these traits, not on the product.
  */
 export interface ReplicationTraits {
   /**
@@ -16,19 +16,18 @@ export interface ReplicationTraits {
   readonly label: string;
   readonly words: ProductRoleNames;
   /**
-   * Set if every server reports the list of voters (`servers`). The quorum is then unknown until that list is known,
-   * and Quorate reports any listed server that no node runs any more. If this is not set and there is no list, the
-   * replicas that vote are counted.
+   * Set if every server reports the list of voters (`Replica.servers`). The quorum is then unknown until a server has
+   * reported it. Without this trait and without a list, Quorate counts the replicas that vote.
    */
   readonly listsVoters?: true;
   /**
-   * Set if every voter of the majority accepts writes, and none leads. A replica of the kind `candidate` is then one
-   * that is outside that majority.
+   * Set if there is no leader, and every voter in the majority accepts writes. The replica kind `candidate` then means
+   * a voter outside the majority.
    */
   readonly leaderless?: true;
   /**
-   * Set if all voters are configured before the first election. Without this trait, a cluster starts with one voter, so
-   * a second voter proves that there has been a leader.
+   * Set if all voters are configured before the first election. Otherwise a cluster starts with one voter, and only a
+   * leader can add more.
    */
   readonly startsWithAllVoters?: true;
   /**
@@ -39,22 +38,21 @@ export interface ReplicationTraits {
   /** Set if the product decides which members vote, so a new member may get no vote. */
   readonly assignsVotes?: true;
   /**
-   * Set if a group only forms when each member reaches every other one. Otherwise it is enough that all reach the
+   * Set if a cluster only forms when each member reaches every other one. Otherwise it is enough that all reach the
    * leader.
    */
   readonly needsAllLinks?: true;
   /**
-   * The range in milliseconds of the random time that is added to the election timer; by default, as long as the timer
-   * itself. A candidate starts a new election if collecting the votes takes longer than the timer plus that random
-   * time.
+   * The maximum random time that is added to the election timer, in milliseconds. By default, it equals the timer. A
+   * candidate starts a new election if it has not won within the sum of both.
    */
   readonly electionSpread?: number;
   /**
-   * Only set if the "database" is the membership of a cluster (see `DatabaseInfo`): the failover manager that acts on
-   * its quorum, e.g. `Pacemaker`.
+   * The failover manager that acts on this quorum, e.g. `Pacemaker`. Only set if the database stands for the membership
+   * of a cluster (see `DatabaseInfo`).
    */
   readonly manager?: string;
-  /** Where `sync.behind` or `sync.lag` of a replica comes from, e.g. `compared row by row`. */
+  /** How the lag of a standby is measured, for display, e.g. `compared row by row`. */
   readonly lagSource?: string;
 }
 
@@ -86,7 +84,7 @@ export const raftRoleNames: ProductRoleNames = {
 
 /** A replication method. Each product defines its own in its `traits.ts`. */
 export interface Replication {
-  /** How it replicates, for scripts, e.g. `dqlite`. Quorate itself decides by `traits`. */
+  /** The name of the method in JSON output, e.g. `dqlite`. Quorate's own code only uses `traits`. */
   readonly protocol: string;
   readonly traits: ReplicationTraits;
 }
@@ -112,7 +110,10 @@ export interface DatabasePorts {
   readonly peers: number;
   /** The port for clients. Missing if it has none. */
   readonly clients?: number;
-  /** The role of the network that clients use instead, in labs that have it. */
+  /**
+   * The role of a separate network for clients. In a lab that has this network, clients use it instead of the first
+   * one.
+   */
   readonly clientNetwork?: string;
 }
 
@@ -121,9 +122,9 @@ export const hasVotes = ({ traits }: Pick<Replication, 'traits'>): boolean => tr
 
 /**
  * The state of a replica, as its icon shows it.
- * - `leader`, `voter`, `candidate`, `joining`: the roles in a database with votes.
- * - `active`: the primary of a database without votes.
- * - `standby`: it replicates, but has no vote.
+ * - `leader`, `voter`, `candidate`, `joining`: the roles in a quorum-based database.
+ * - `active`: the primary of any other database.
+ * - `standby`: the server replicates, but has no vote.
  * - `spare`: a member with neither a vote nor data.
  * - `none`: the node responds but has no replica.
  * - `gone`: the node has stopped.
@@ -145,13 +146,15 @@ export type ReplicaKind =
   | 'stopped'
   | 'none';
 
-/**
- * Why a server that responds cannot vote. `unreachable`: the leader gets no messages from it. `behind`: its replica
- * does not keep up. `cannot-write`: e.g. its disk is full. `offline`, `blocked`: reported by the product. `damaged`:
- * its server cannot start.
- */
+/** Why a server cannot vote or replicate, although its node responds. */
 export interface Impairment extends Advice {
-  /** The kind of the problem. */
+  /**
+   * - `unreachable`: the leader gets no messages from the server.
+   * - `behind`: its replica does not keep up.
+   * - `cannot-write`: e.g. its disk is full.
+   * - `offline`, `blocked`: the product reports this state.
+   * - `damaged`: the server cannot start.
+   */
   readonly cause: 'unreachable' | 'behind' | 'cannot-write' | 'offline' | 'blocked' | 'damaged';
   /** One sentence without a full stop, e.g. `node-2 cannot write: disk full`. */
   readonly message: string;
@@ -159,7 +162,7 @@ export interface Impairment extends Advice {
   readonly waitsFor?: string;
 }
 
-/** Why clients cannot write to a database although one replica is active. */
+/** Why clients cannot write to a database although it has a primary. */
 export interface DatabaseOutage {
   /** The reason, without a full stop, e.g. `VirtualIP is on no node`. */
   readonly why: string;
@@ -169,7 +172,7 @@ export interface DatabaseOutage {
   readonly initial?: true;
 }
 
-/** The result of a trial write over the route that clients use. */
+/** The result of a test write, which is sent over the route that clients use and is not committed. */
 export interface ClientCheck {
   /** The node of the client. */
   readonly from: string;
@@ -179,7 +182,11 @@ export interface ClientCheck {
   readonly works: boolean;
 }
 
-/** One node's copy of a database, as reported by that node. Unknown values are null. */
+/**
+ * One node's copy of a database, as reported by that node. Unknown values are null.
+ *
+ * Here and below, "as printed" means in the product's own notation.
+ */
 export interface Replica extends Observed {
   /** Short name of its node. */
   readonly node: string;
@@ -193,13 +200,13 @@ export interface Replica extends Observed {
    * timeout)`.
    */
   readonly status: string | null;
-  /** Whether the server reports that it is connected to a majority (`_Server.Database.connected`). */
+  /** Whether the server reports that it is connected to a majority, e.g. OVSDB's `_Server.Database.connected`. */
   readonly connected: boolean | null;
-  /** Whether it is the leader, or the replica that accepts writes. */
+  /** Whether it is the leader or primary. */
   readonly leads: boolean | null;
   /**
-   * Whether its files would make it accept writes at its next start. Only set while its server is down, and if the
-   * files can be read.
+   * Whether the server would start as the primary, according to its files. Only set while the server is down, and if
+   * the files can be read.
    */
   readonly startsLeading?: boolean;
   /** Whether it has a vote in elections. */
@@ -210,9 +217,9 @@ export interface Replica extends Observed {
   readonly index: number | null;
   /** The leader according to this node. Null if it names none, or is not known. */
   readonly leader: string | null;
-  /** Node it voted for in this term. */
+  /** The node that it voted for in this term. */
   readonly vote: string | null;
-  /** Server id, short as printed, e.g. `a8c0`. */
+  /** The server's short id as printed, e.g. `a8c0`. */
   readonly serverId: string | null;
   /** Id of the cluster that it belongs to, as printed. */
   readonly clusterId: string | null;
@@ -226,35 +233,30 @@ export interface Replica extends Observed {
    * even if none has noticed yet.
    */
   readonly cut?: true;
-  /**
-   * The nodes with a replica that it cannot talk to, because a link is cut in at least one direction. Missing if there
-   * are none.
-   */
+  /** The nodes of the other replicas to which its link is cut in at least one direction. Missing if there are none. */
   readonly cutFrom?: readonly string[];
   /** The voters to which its link is so slow or lossy that an election may not succeed. Missing if there are none. */
   readonly farFrom?: readonly string[];
-  /**
-   * The other running nodes whose clients can reach this replica. Missing unless a cut link separates it from some
-   * client.
-   */
+  /** The other running nodes whose clients can still reach this replica. Missing if no link to a client is cut. */
   readonly reachedBy?: readonly string[];
   /**
-   * Set if this is one of several active replicas (primaries), but acknowledges no write, because too few backups
-   * (standbys) confirm its commits.
+   * Set if this is one of several primaries, but it acknowledges no write, because too few standbys confirm its
+   * commits.
    */
   readonly commitsWait?: true;
   /**
-   * Why the server cannot vote, according to other sources than the server itself. Missing if there is no known
-   * problem.
+   * Why the server cannot vote or replicate, according to other sources than the server itself. Missing if there is no
+   * known problem.
    */
   readonly impaired?: Impairment;
   /** The server responds, but refuses to report its state, e.g. without a password. */
   readonly refusesStatus?: true;
   /**
-   * Set if its status script prints a JSON object that is not a valid status. `status` then has the validation error.
+   * Set if the status script of a recipe folder prints JSON that is not a valid status. `status` then has the
+   * validation error.
    */
   readonly hasInvalidStatus?: true;
-  /** Set if its status script keeps failing, so it is unknown whether it votes. */
+  /** Set if the status script of a recipe folder keeps failing, so it is unknown whether the server votes. */
   readonly mayVote?: true;
   /**
    * Why clients cannot use this server, without a full stop. It still votes or replicates, but writes fail while it
@@ -272,7 +274,7 @@ export interface Replica extends Observed {
   readonly log: string | null;
   /** Number of entries in its log that are not committed yet. */
   readonly notCommitted: number | null;
-  /** Connections as printed, e.g. `->03a5`, `(->03a5)`. */
+  /** The connections to other servers as printed, e.g. `->03a5`. */
   readonly connections: readonly string[];
   /** Ids of the servers that it has a working connection to. Missing if it does not report them. */
   readonly peers?: readonly string[];
@@ -284,7 +286,7 @@ export interface Replica extends Observed {
     /** As text, even if the script has printed a number. */
     readonly value: string;
   }[];
-  /** Where a backup replicates from. Missing for active replicas, and in databases with votes. */
+  /** Where a standby replicates from. Missing for primaries, and in quorum-based databases. */
   readonly sync?: ReplicaSync;
 }
 
@@ -292,13 +294,13 @@ export interface Replica extends Observed {
 export const isCutFrom = (replica: Replica | undefined, node: string): boolean =>
   replica?.cutFrom?.includes(node) === true;
 
-/** Creates a replica from the given facts, with all other fields unknown. */
-export function createReplica(known: Pick<Replica, 'node' | 'kind'> & Observed & Partial<Replica>): Replica {
-  const { node, kind, ...facts } = known;
-  return { node, kind, ...unknownFacts, ...facts };
+/** Creates a replica from the given fields, with all others unknown. */
+export function createReplica(knownFields: Pick<Replica, 'node' | 'kind'> & Observed & Partial<Replica>): Replica {
+  const { node, kind, ...otherFields } = knownFields;
+  return { node, kind, ...unknownFields, ...otherFields };
 }
 
-const unknownFacts = {
+const unknownFields = {
   role: null,
   status: null,
   connected: null,
@@ -317,38 +319,40 @@ const unknownFacts = {
   servers: [],
 } as const;
 
-/** The source of a backup's contents, and how far the backup is behind. */
+/** The server that a standby replicates from (its *source*), and how far the standby is behind. */
 export interface ReplicaSync {
   /** The source as printed, e.g. `tcp:172.28.31.11:6641`. */
   readonly from: string;
-  /** Set if it has no source at all. `from` then says so as text. */
+  /** Set if the standby has no source at all. `from` is then a text that says so. */
   readonly unset?: true;
-  /** The node with this address. Null if no node of the lab has it. */
+  /** The source's node. Null if no node of the lab has the address `from`. */
   readonly node: string | null;
-  /** Whether the node's list of sockets has a connection to the source. Null while unknown. */
+  /** Whether the standby's node has an open socket to the source. Null while unknown. */
   readonly connected: boolean | null;
-  /** Number of rows that are missing or different, from comparing the contents of both. Null while not measured. */
+  /** The number of rows that are missing or different compared with the source. Null while not measured. */
   readonly behind: number | null;
-  /** Tables that are not copied, as printed, e.g. `OVN_Northbound:Address_Set`. They do not count as behind. */
+  /**
+   * The tables that are not replicated, as printed, e.g. `OVN_Northbound:Address_Set`. Their rows do not count in
+   * `behind`.
+   */
   readonly exclude: readonly string[];
   /**
-   * Set if its source may itself be a backup that passes on everything at once (cascading replication). The replica is
-   * then in sync if its source is.
+   * Set if the product supports cascading replication: the source may itself be a standby, and passes on every change
+   * at once. This standby is then in sync if its source is.
    */
   readonly cascades?: true;
-  /** Set if it keeps receiving, but applies nothing, so its readers see old data. A promotion applies the rest. */
-  readonly paused?: true;
-  /** Set for PostgreSQL, which does not compare rows (`behind` is null). Null while unknown. */
-  readonly lag?: ReplicationLag | null;
   /**
-   * As the source prints it, e.g. `async`, `sync`, `quorum`. It is from the source's last response. Missing while
-   * unknown.
+   * Set if the standby still receives changes but applies none, so its readers see old data. A promotion applies them.
    */
+  readonly paused?: true;
+  /** PostgreSQL's measure of lag, in place of `behind`. Null while unknown. */
+  readonly lag?: ReplicationLag | null;
+  /** The replication mode as the source last printed it, e.g. `async`, `sync`, `quorum`. Missing while unknown. */
   readonly mode?: string;
   /** Set if commits wait for this replica, or for any of a group that it belongs to. */
   readonly synchronous?: true;
   /**
-   * Bytes that another standby has received and this one has not. Only set while no active replica responds, and
+   * The bytes that another standby has received and this one has not. Only set while no primary responds, and the
    * standbys can be compared.
    */
   readonly lacks?: number;
@@ -393,40 +397,41 @@ export interface KnownServer {
 export interface DatabaseView extends DatabaseInfo {
   /** In milliseconds. Null while unknown. */
   readonly electionTimer: number | null;
-  /** Number of votes needed, if the software needs other than a majority (`two_node` of Corosync). */
+  /** The size of the quorum, if it is not a majority, e.g. with Corosync's `two_node`. */
   readonly needed?: number;
   /**
-   * For the membership of a cluster: what the failover manager does without a quorum. `continues`: everything as
-   * before. `freezes`: the running servers continue, but no other replica is promoted. Missing if the manager stops the
-   * databases, so that clients cannot write.
+   * What the failover manager does when the cluster's membership has no quorum.
+   * - `continues`: everything as before.
+   * - `freezes`: the running servers continue, but no standby is promoted.
+   * - Missing: the manager stops the databases, so that clients cannot write.
    */
   readonly withoutQuorum?: 'continues' | 'freezes';
   /**
-   * The failover manager that promotes replicas in a database without votes, e.g. `Pacemaker`. Missing if promotion is
-   * manual.
+   * The failover manager that promotes standbys, e.g. `Pacemaker`. Missing if promotion is manual, or the database is
+   * quorum-based.
    */
   readonly promotedBy?: string;
   /**
-   * Ids of the databases whose quorum the failover manager needs in order to promote. Missing if it needs all that have
-   * votes.
+   * The ids of the databases whose quorum the failover manager needs in order to promote. Missing if it needs that of
+   * every quorum-based database in the lab.
    */
   readonly promotionNeeds?: readonly string[];
-  /** How many eligible backups the failover manager has to compare before it promotes one. Missing if one is enough. */
+  /**
+   * How many eligible standbys the failover manager has to compare before it promotes one. Missing if one is enough.
+   */
   readonly successorsNeeded?: number;
-  /** Set if the failover manager only promotes a backup that is in sync. Otherwise it may choose any that runs. */
+  /** Set if the failover manager only promotes a standby that is in sync. Otherwise it may choose any that runs. */
   readonly promotesInSync?: true;
   /**
-   * What the failover manager predicts it would do after the loss of certain nodes. A failure that is predicted for a
-   * set of nodes also holds for every set that contains those nodes. Missing if the manager was not queried.
+   * What the failover manager predicts it would do after the loss of certain nodes. If it could not fail over after
+   * losing some nodes, it could not after losing further ones either. Missing if the manager was not queried.
    */
   readonly predictions?: readonly FailoverPrediction[];
   /** The programs without which writes to the database take no effect, such as northd. Missing if there are none. */
   readonly parts?: readonly NeededPart[];
-  /** How many backups have to confirm a commit. Missing if none has to. */
+  /** How many standbys have to confirm a commit. Missing if none has to. */
   readonly needsFollowers?: NeededFollowers;
-  /**
-   * The last write that was tried as a client, without committing it. Missing if there was none to the present leader.
-   */
+  /** The last test write to the present leader. Missing if there was none. */
   readonly clientCheck?: ClientCheck;
   /** Why clients cannot write. Missing if they can, and if that is unknown. */
   readonly outage?: DatabaseOutage;
@@ -435,7 +440,7 @@ export interface DatabaseView extends DatabaseInfo {
    * there are none.
    */
   readonly commitsNeed?: readonly string[];
-  /** The commands that show a replication link at each of its ends. Missing in databases with votes. */
+  /** The commands that show the state of replication at each of its ends. Missing in quorum-based databases. */
   readonly linkCommands?: {
     /** For the node that sends. */
     readonly source?: string;
@@ -450,8 +455,8 @@ export interface DatabaseView extends DatabaseInfo {
 /** Returns the database with the impairments of these kinds removed from its replicas. */
 export function withoutImpairments(database: DatabaseView, causes: readonly Impairment['cause'][]): DatabaseView {
   const replicas = database.replicas.map((replica) => {
-    const { impaired, ...rest } = replica;
-    return impaired !== undefined && causes.includes(impaired.cause) ? rest : replica;
+    const { impaired, ...unimpairedReplica } = replica;
+    return impaired !== undefined && causes.includes(impaired.cause) ? unimpairedReplica : replica;
   });
   return { ...database, replicas };
 }

@@ -28,14 +28,14 @@ export const resultKind = v.picklist(Object.keys(schemas) as ResultKind[]);
 /** The summary figures of a result, which lists and comparisons use. */
 export type ResultFigures<K extends ResultKind> = v.InferOutput<(typeof schemas)[K]>;
 
-const idFromTime =
+const createTimeBasedIdBuilder =
   (kind: ResultKind) =>
   ({ lab, at }: { readonly lab: string; readonly at: Millis }) =>
     `${kind}-${lab}-${at.toString(36)}`;
 
 /**
- * For each kind of result: the schema of its figures, and how its id is built. All results are lines of one file, and
- * the schema that accepts a line determines its kind. So no line may fit two schemas.
+ * For each kind of result: the schema of its figures, and how its id is built. All results are stored as lines of one
+ * file, and a line's kind is that of the schema that accepts it. No line may therefore fit two schemas.
  */
 export const resultKinds: {
   readonly [K in ResultKind]: {
@@ -43,20 +43,20 @@ export const resultKinds: {
     readonly idOf: (figures: ResultFigures<K>) => string;
   };
 } = {
-  drill: { schema: schemas.drill, idOf: idFromTime('drill') },
-  proof: { schema: schemas.proof, idOf: idFromTime('proof') },
+  drill: { schema: schemas.drill, idOf: createTimeBasedIdBuilder('drill') },
+  proof: { schema: schemas.proof, idOf: createTimeBasedIdBuilder('proof') },
   experiment: { schema: schemas.experiment, idOf: ({ id }) => id },
-  writing: { schema: schemas.writing, idOf: idFromTime('writing') },
-  incident: { schema: schemas.incident, idOf: idFromTime('incident') },
-  capture: { schema: schemas.capture, idOf: idFromTime('capture') },
-  challenge: { schema: schemas.challenge, idOf: idFromTime('challenge') },
+  writing: { schema: schemas.writing, idOf: createTimeBasedIdBuilder('writing') },
+  incident: { schema: schemas.incident, idOf: createTimeBasedIdBuilder('incident') },
+  capture: { schema: schemas.capture, idOf: createTimeBasedIdBuilder('capture') },
+  challenge: { schema: schemas.challenge, idOf: createTimeBasedIdBuilder('challenge') },
 };
 
 /** The kinds of results that are produced by runs. */
 export const trialKinds = ['drill', 'proof', 'experiment'] as const;
 export type TrialKind = (typeof trialKinds)[number];
 
-/** Why a run did not reach its end. */
+/** Why a run ended early. */
 export interface RunStop {
   /** `interrupted`: its process was killed. */
   readonly how: 'failed' | 'cancelled' | 'interrupted';
@@ -70,28 +70,32 @@ interface ResultHeader {
   readonly id: string;
   readonly lab: string;
   readonly at: Millis;
-  /** Set if another lab with this name was deployed since. */
+  /** Set if the result belongs to a lab that has since been replaced by another of the same name. */
   readonly ofEarlierLab?: true;
 }
 
-/** A result that has figures. If `stop` is set, its run still ended early. */
+/** A result that has figures, as a union over the kinds `K`. `stop` is set if its run ended early. */
 export type ResultWithFigures<K extends ResultKind = ResultKind> = {
-  [One in K]: ResultHeader & { readonly kind: One; readonly figures: ResultFigures<One>; readonly stop?: RunStop };
+  [Kind in K]: ResultHeader & { readonly kind: Kind; readonly figures: ResultFigures<Kind>; readonly stop?: RunStop };
 }[K];
 
-/** An entry of the topic `results`. Its lab may not exist any more. */
+/**
+ * An entry of the topic `results`. A trial that ended early may have no figures. The entry's lab may not exist any
+ * more.
+ */
 export type ResultEntry =
   | ResultWithFigures
   | (ResultHeader & { readonly kind: TrialKind; readonly figures: null; readonly stop: RunStop });
 
 /**
- * Returns the kind and id of the result that a run produces. Null if the run is no drill, proof or experiment. The id
- * of a drill or proof is built from its time `at`; until that time is set, the run's id stands in.
+ * Returns the kind and id of the result that a run produces. Null if the run is not a drill, proof or experiment.
+ *
+ * The id of a drill or proof is built from its timestamp. Until it has one, the run's id is used.
  */
 export function getRunResultRef(run: RunView): { readonly kind: TrialKind; readonly id: string } | null {
   const { lab, drill, proof, experiment } = run;
   const buildId = (kind: TrialKind, at: Millis | null | undefined) =>
-    at == null ? run.id : idFromTime(kind)({ lab, at });
+    at == null ? run.id : createTimeBasedIdBuilder(kind)({ lab, at });
   if (drill !== undefined) return { kind: 'drill', id: buildId('drill', drill.at) };
   if (proof !== undefined) return { kind: 'proof', id: buildId('proof', proof.at) };
   return experiment === undefined ? null : { kind: 'experiment', id: experiment.id };

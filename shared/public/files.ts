@@ -12,21 +12,21 @@ export interface Problem {
 
 /** A validation error in a file, or in the folder of a recipe. */
 export interface FileProblem extends Problem {
-  /** Only for a recipe: relative to its folder, e.g. `recipe.yaml`. */
+  /** Only for a recipe: the file with the error, relative to the recipe's folder, e.g. `recipe.yaml`. */
   readonly file?: string;
 }
 
 /** A walkthrough, with the user's progress. */
 export interface WalkthroughCard {
-  /** E.g. `first-lab`. For a file of the user: its absolute path. */
+  /** E.g. `first-lab`. For a walkthrough that the user has written, the absolute path of its file. */
   readonly name: string;
   readonly title: string;
   readonly summary: string;
   readonly minutes: number;
-  /** The lab that it begins with. */
+  /** The lab that the walkthrough begins with. */
   readonly needs: Omit<LabFile, 'name' | 'vm'>;
   readonly recipeTitle: string;
-  /** Title of its part of the course. Missing for a file of the user. */
+  /** The title of the part of the course that it belongs to. Missing for a walkthrough that the user has written. */
   readonly group?: string;
   /** Titles of the steps. */
   readonly steps: readonly string[];
@@ -36,9 +36,9 @@ export interface WalkthroughCard {
   readonly progress: CardProgress | null;
 }
 
-/** How far the user has come. */
+/** The user's progress in a walkthrough. */
 export interface CardProgress {
-  /** The lab it was last used in. Null if that no longer exists. */
+  /** The lab in which the walkthrough was last used. Null if that lab no longer exists. */
   readonly lab: string | null;
   /** Number of steps that are done. */
   readonly done: number;
@@ -46,21 +46,21 @@ export interface CardProgress {
   readonly at: number;
 }
 
-/** A lab as a lab file describes it. What is missing has its default. */
+/** A lab as a lab file describes it. Missing keys have their defaults. */
 export interface LabFile {
-  /** A name, or the path of a folder. */
+  /** The name of a recipe, or the path of a recipe folder. */
   readonly recipe: string;
-  /** The SHA-256 of a recipe that is a folder. */
+  /** For a recipe folder: its SHA-256 hash. */
   readonly recipeVersion?: string;
   readonly name?: string;
   readonly nodes?: number | string;
   readonly memoryMiB?: number | string;
   readonly settings?: Readonly<Record<string, Setting>>;
-  /** Where it runs, e.g. `podman`. */
+  /** The engine target, e.g. `podman`. */
   readonly on?: string;
-  /** On an Incus cluster: its nodes are virtual machines. */
+  /** On an Incus cluster: whether the nodes are virtual machines. */
   readonly vm?: boolean;
-  /** Actions to run once the lab is healthy. */
+  /** The actions to run once the lab is healthy. `do` is the action, `on` its node, and `with` its settings. */
   readonly then?: readonly {
     readonly do: string;
     readonly on?: string;
@@ -71,7 +71,10 @@ export interface LabFile {
 /** How a lab file differs from its lab. */
 export interface LabChanges {
   readonly lab: string;
-  /** The differences that can only be applied by deploying a new lab. */
+  /**
+   * The differences that can only be applied by deploying a new lab, each with its value in the `lab` and in the
+   * `file`.
+   */
   readonly needsReplace: readonly {
     /** E.g. `settings.transport`, `then.2`. */
     readonly key: string;
@@ -82,9 +85,11 @@ export interface LabChanges {
   readonly add: number;
   /** The nodes to remove. */
   readonly remove: readonly string[];
-  /** The actions to run after that. */
+  /** The actions to run after nodes have been added or removed. */
   readonly actions: readonly NextAction[];
-  /** The hash of the recipe that the file names now, if the lab has another version. */
+  /**
+   * Set if the lab was deployed from another version of the recipe: the hash of the version that the file names now.
+   */
   readonly otherVersion?: string;
 }
 
@@ -94,19 +99,21 @@ export interface CheckedFile {
   /** Null if Quorate does not read such files. */
   readonly kind: 'lab file' | 'preseed' | 'walkthrough' | 'experiment' | 'recipe' | null;
   readonly problems: readonly FileProblem[];
-  /** Parts that may be read differently than you meant. The file can still be used. */
+  /** Parts that may be read differently from what the author meant. The file can still be used. */
   readonly warnings: readonly FileProblem[];
   /** What was assumed about the file, e.g. its encoding. */
   readonly notes: readonly string[];
 }
 
-/** A step of a walkthrough that was played. */
+/** The result of running one step of a walkthrough automatically. */
 export interface StepReport {
-  /** Its title. */
+  /** The step's title. */
   readonly step: string;
+  /** The number of commands in the step. */
   readonly commands: number;
+  /** The number of checks in the step. */
   readonly checks: number;
   readonly seconds: number;
-  /** The commands and checks that did not work, with their lines in the file. */
+  /** The commands and checks that failed, with their lines in the file. */
   readonly faults: readonly { readonly line: number; readonly message: string }[];
 }

@@ -30,10 +30,10 @@ export interface ExperimentOptions extends ReportOptions {
 export async function runExperimentCommand(
   cli: CliContext,
   lab: string | undefined,
-  name: string | undefined,
+  nameOrPath: string | undefined,
   options: ExperimentOptions,
 ): Promise<number> {
-  const source = await resolveSource(name, options.seed);
+  const source = await resolveSource(nameOrPath, options.seed);
   if (source === null) return listExperiments(cli, lab);
   if (lab === undefined) throw new LabError('input/invalid', 'An experiment needs a lab.', { field: 'lab' });
   if (options.html !== undefined) await assertReportWritable(options.html);
@@ -42,7 +42,8 @@ export async function runExperimentCommand(
   const { problems, title } = preview;
   if (problems.length > 0) {
     // The validation errors of an experiment are printed in the same format as those of a walkthrough.
-    for (const line of formatWalkthroughProblems(basename(name ?? preview.name), problems, [])) printNote(cli, line);
+    for (const line of formatWalkthroughProblems(basename(nameOrPath ?? preview.name), problems, []))
+      printNote(cli, line);
     if (cli.json) printResult(cli, 'experiment-preview', preview, () => []);
     return 2;
   }
@@ -52,8 +53,8 @@ export async function runExperimentCommand(
   }
   for (const line of formatSchedule(preview)) printNote(cli, line);
   const force = options.force === true;
-  const warning = force && preview.mayErase ? ' It can erase your own data.' : '';
-  await requireConsent(cli, options, `Run "${title}" on ${lab}?${warning}`, 'Nothing was changed.');
+  const eraseWarning = force && preview.mayErase ? ' It can erase your own data.' : '';
+  await requireConsent(cli, options, `Run "${title}" on ${lab}?${eraseWarning}`, 'Nothing was changed.');
   const { runId } = await cli.client.call('lab.experiment', { lab, source, force });
   return followExperiment(cli, runId, options);
 }
@@ -68,16 +69,18 @@ export async function followExperiment(cli: CliContext, runId: string, options: 
   try {
     finishedRun = await followRun(cli, runId, { keep: true, lines: false, failed: (run) => (finishedRun = run) });
   } finally {
-    // This block also runs after a failure, for which the `failed` callback has set `finishedRun`.
-    const view = finishedRun?.experiment;
-    // Prefer the stored report, because only that report has every read and write. If storing it failed, the run's view
-    // is shown, which reports the failure.
-    const fetchStoredReport = () => cli.client.call('experiment.report', { id: view?.id ?? '' }).catch(() => null);
-    if (view !== undefined && view.verdict !== null)
-      await showExperimentReport(cli, (await fetchStoredReport()) ?? view, options);
+    // This block also runs after a failure, in which case the callback above has set `finishedRun`.
+    const experiment = finishedRun?.experiment;
+    // Prefer the stored report, because only it has every read and write. If it could not be stored, show the run's own
+    // summary.
+    const fetchStoredReport = () =>
+      cli.client.call('experiment.report', { id: experiment?.id ?? '' }).catch(() => null);
+    const hasResult = experiment !== undefined && experiment.verdict !== null;
+    if (hasResult) await showExperimentReport(cli, (await fetchStoredReport()) ?? experiment, options);
   }
-  // The verdict `kept` means that no acknowledged write was lost. `left` lists what could not be cleaned up.
-  const hasPassed = finishedRun.experiment?.verdict === 'kept' && finishedRun.experiment.left.length === 0;
+  const hasKeptAllWrites = finishedRun.experiment?.verdict === 'kept';
+  const hasLeftNothingBehind = finishedRun.experiment?.left.length === 0;
+  const hasPassed = hasKeptAllWrites && hasLeftNothingBehind;
   return hasPassed ? 0 : 1;
 }
 
@@ -86,8 +89,11 @@ export async function followExperiment(cli: CliContext, runId: string, options: 
  * argument is given.
  * @throws LabError 'input/*'
  */
-async function resolveSource(name: string | undefined, seed: string | undefined): Promise<ExperimentSource | null> {
-  if (seed !== undefined && name !== undefined)
+async function resolveSource(
+  nameOrPath: string | undefined,
+  seed: string | undefined,
+): Promise<ExperimentSource | null> {
+  if (seed !== undefined && nameOrPath !== undefined)
     throw new LabError(
       'input/invalid',
       '--seed generates a random schedule, so it cannot be used with an experiment.',
@@ -96,24 +102,27 @@ async function resolveSource(name: string | undefined, seed: string | undefined)
       },
     );
   if (seed !== undefined) return { seed: requireAmount(seed, { unit: '', min: 0, max: maxSeed }, '--seed') };
-  if (name === undefined) return null;
+  if (nameOrPath === undefined) return null;
   // A name with a dot or a slash is a path. A plain name is a file only if it exists and is no built-in experiment.
-  const isFile = /[./\\]/.test(name) || (existsSync(name) && !listBuiltInExperimentPaths().has(name));
-  if (!isFile) return { shipped: name };
-  const { text } = await readTextFile(name, 'the experiment');
-  return { content: Buffer.from(text).toString('base64'), fileName: basename(name) };
+  const isFile = /[./\\]/.test(nameOrPath) || (existsSync(nameOrPath) && !listBuiltInExperimentPaths().has(nameOrPath));
+  if (!isFile) return { shipped: nameOrPath };
+  const { text } = await readTextFile(nameOrPath, 'the experiment');
+  return { content: Buffer.from(text).toString('base64'), fileName: basename(nameOrPath) };
 }
 
 async function listExperiments(cli: CliContext, lab: string | undefined): Promise<number> {
   if (lab !== undefined) await requireEngine(cli);
-  const cards = await cli.client.call('experiment.list', lab === undefined ? {} : { lab });
-  printResult(cli, 'experiments', cards, () =>
-    formatTable([['NAME', 'WHAT IT DOES'], ...cards.map(({ name, description }) => [name, description])]),
+  const experiments = await cli.client.call('experiment.list', lab === undefined ? {} : { lab });
+  printResult(cli, 'experiments', experiments, () =>
+    formatTable([
+      ['NAME', 'WHAT IT DOES'],
+      ...experiments.map((experiment) => [experiment.name, experiment.description]),
+    ]),
   );
   return 0;
 }
 
-const formatSchedule = ({ title, steps, waits }: ExperimentPreview) => [
-  `${title} (${formatExperimentDuration(waits)} of waits)`,
+const formatSchedule = ({ title, steps, waits: totalWaitMs }: ExperimentPreview) => [
+  `${title} (${formatExperimentDuration(totalWaitMs)} of waits)`,
   ...steps.map((step) => `  ${step}`),
 ];

@@ -48,11 +48,12 @@ export function parseWaitGoal(
   if (didYouMean(text, ['healthy']) !== null)
     throw createGoalError(`"${text}" is not a condition.`, 'Did you mean "healthy"?');
   const condition = parseCheckCondition(text);
-  // The parser returns a string, its error message, if the text is not a condition.
-  if (typeof condition === 'string') throw createGoalError(condition);
+  const isErrorMessage = typeof condition === 'string';
+  if (isErrorMessage) throw createGoalError(condition);
   if (condition.kind === 'view') throwIfInvalid(validateConditionPath(condition, { nodes: [], recipe: null, recipes }));
   else {
-    // `maskedText` is the command without its comments. `missingSyntax` names what is unclosed, such as a quote.
+    // `maskedText` is blank if the command consists only of comments. `missingSyntax` names what is unclosed, such as a
+    // quote.
     const { maskedText, missingSyntax } = scanShell(condition.command);
     if (maskedText.trim() === '') throw createGoalError('This command is only a comment.');
     if (missingSyntax !== null) throw createGoalError(`This command lacks ${missingSyntax}.`);
@@ -61,26 +62,29 @@ export function parseWaitGoal(
 }
 
 /**
- * Rejects a goal that this lab can never reach, or that is always true. A command goal is only checked for its node. A
- * view goal has a `path` into the lab's view, such as `nodes.node-3`, which `not` can negate.
+ * Rejects a goal that this lab can never reach, or that is always true. Of a command goal, only the node is checked. A
+ * view goal is a path into the lab's view, such as `nodes.node-3`, and can be negated with `not`.
  * @returns a warning if the goal is probably not what the user meant, otherwise null
  * @throws LabError 'input/invalid'
  */
 export function checkWaitGoal(goal: WaitGoal, view: LabView, recipes: Catalogue): string | null {
   if (goal.kind === 'healthy') return null;
   // A negated goal such as `not nodes.node-3` may name a node that has already been removed.
-  const negatedNodes =
-    goal.kind === 'view' && goal.not ? goal.path.map(({ name }) => name).filter((name) => /^node-\d+$/.test(name)) : [];
+  const namesInNegatedPath = goal.kind === 'view' && goal.not ? goal.path.map(({ name }) => name) : [];
+  const negatedNodes = namesInNegatedPath.filter((name) => /^node-\d+$/.test(name));
   const nodes = [...new Set([...view.nodes.map(({ name }) => name), ...negatedNodes])];
   const validationContext = { nodes, recipe: findLabRecipe(recipes, view.request)?.info ?? null, recipes };
+  if (goal.kind === 'command') {
+    throwIfInvalid(validateNodeOrRole(goal.node, validationContext));
+    return null;
+  }
   throwIfInvalid(
-    goal.kind === 'command'
-      ? validateNodeOrRole(goal.node, validationContext)
-      : (validateConditionPath(goal, validationContext) ??
-          detectNeverTrue(goal, validationContext) ??
-          detectAlwaysTrue(goal, validationContext)),
+    validateConditionPath(goal, validationContext) ??
+      detectNeverTrue(goal, validationContext) ??
+      detectAlwaysTrue(goal, validationContext),
   );
-  return goal.kind === 'view' ? (detectUnlikelyCondition(goal, validationContext)?.join(' ') ?? null) : null;
+  const warningAndFix = detectUnlikelyCondition(goal, validationContext);
+  return warningAndFix?.join(' ') ?? null;
 }
 
 function throwIfInvalid(problem: ProblemText | null): void {
@@ -89,19 +93,19 @@ function throwIfInvalid(problem: ProblemText | null): void {
   throw createGoalError(message, fix);
 }
 
-/**
- * Returns null if the view has reached the goal, otherwise sentences that say what it shows instead. A goal that relies
- * on the absence of warnings is not reached while checks are still running.
- */
+/** Returns null if the lab has reached the goal, and otherwise sentences that say what its state is instead. */
 export function explainUnmetGoal(goal: ViewGoal, view: LabView): string | null {
   if (goal.kind === 'view') {
     const { state, message } = evaluateViewCondition(goal, view);
     const isConditionTrue = state === 'done';
     if (!isConditionTrue) return message;
-    // A negated goal or a comparison on `warnings` can be true only because a warning has not appeared yet.
-    const reliesOnAbsentWarnings = goal.path[0]?.name === 'warnings' && (goal.not || goal.compare !== null);
+    const isNegationOrComparison = goal.not || goal.compare !== null;
+    // Such a goal may only be true because a check is still running, and its warning has not appeared yet.
+    const reliesOnAbsentWarnings = goal.path[0]?.name === 'warnings' && isNegationOrComparison;
     return view.unsettled === true && reliesOnAbsentWarnings ? 'Some checks have not finished.' : null;
   }
-  const why = explainUnhealthy(view);
-  return why === null ? null : `${why}. Headline: ${formatHeadlineText(computeVerdict(view, view.at))}.`;
+  const unhealthyReason = explainUnhealthy(view);
+  return unhealthyReason === null
+    ? null
+    : `${unhealthyReason}. Headline: ${formatHeadlineText(computeVerdict(view, view.at))}.`;
 }

@@ -2,19 +2,28 @@ import { Option, type Command } from 'commander';
 import type { CliContext, EngineCliContext } from '../cli.ts';
 import type * as verbs from '../verbs.ts';
 
-/** The implementation of a command that needs the whole backend. Returns its exit code, or nothing for 0. */
-export type WorkbenchVerb = (cli: CliContext, commands: typeof verbs) => Promise<number | void>;
+/**
+ * The implementation of a verb that needs the whole backend. It gets the module with all verbs, which is loaded on
+ * demand. Returns the exit code, or nothing for 0.
+ */
+export type WorkbenchVerb = (cli: CliContext, allVerbs: typeof verbs) => Promise<number | void>;
 
 /**
- * Runs the commands that the `*-verbs.ts` files declare, loading only what each needs: the whole backend (the
- * workbench), only the engines, or neither (`completion`, `serve`).
+ * Runs the verbs that the `*-verbs.ts` files declare, loading only what each needs: the whole backend (the workbench),
+ * only the engines, or neither.
  */
 export interface CommandRunner {
-  /** Runs a command with the whole backend. @param before runs first, while only the engines are loaded */
-  withWorkbench(json: boolean, verb: WorkbenchVerb, before?: (cli: EngineCliContext) => Promise<void>): Promise<void>;
-  /** Runs a command with only the engines. `verb` returns the exit code. */
-  withEngine(verb: (cli: EngineCliContext) => Promise<number>, json?: boolean): Promise<void>;
+  /** Runs a verb with the whole backend. @param preflight runs first, while only the engines are loaded */
+  withWorkbench(
+    printsJson: boolean,
+    verb: WorkbenchVerb,
+    preflight?: (cli: EngineCliContext) => Promise<void>,
+  ): Promise<void>;
+  /** Runs a verb with only the engines. The verb returns the exit code. */
+  withEngine(verb: (cli: EngineCliContext) => Promise<number>, printsJson?: boolean): Promise<void>;
+  /** Prints the output of a verb that needs neither, such as `completion`. */
   print(text: string): void;
+  /** Runs `quorate serve`. */
   serve(port: string): Promise<void>;
 }
 
@@ -36,7 +45,7 @@ export const keepOption = () => new Option('--keep', 'if the command fails, keep
 /** Creates an option that can be repeated. Its value is a list. */
 export const repeatableOption = (flags: string, description: string) =>
   new Option(flags, `${description}; can be repeated`)
-    .argParser((text, earlier: readonly string[]) => [...earlier, text])
+    .argParser((text, earlierValues: readonly string[]) => [...earlierValues, text])
     .default([], 'none');
 
 /** Creates the option `--allow`. */

@@ -6,7 +6,7 @@ import { getLabelledAddresses } from '../../engines/nodes/addresses.ts';
 
 /**
  * Validates requested link faults against a lab, and expands each into one fault per network that its two nodes share.
- * Only the lab's own networks count, including those from which a node is currently disconnected.
+ * A node counts as part of a network even while it is disconnected from it.
  * @param skipsUnlinked whether to skip a pair of nodes without a common network, instead of refusing it
  * @throws LabError 'input/unknown' | 'input/invalid'
  */
@@ -22,25 +22,26 @@ export function resolveRequestedLinks(
   const networkNamesByRole = new Map(
     resources.networks.map(({ name, labels }) => [labels[labelKeys.role] ?? '', name]),
   );
-  const requireKnown = (what: string, field: string, name: string, known: ReadonlyMap<string, unknown>) => {
+  const requireKnown = (noun: string, field: string, name: string, known: ReadonlyMap<string, unknown>) => {
     if (known.has(name)) return;
     const fix = `It has ${[...known.keys()].join(', ')}.`;
-    throw new LabError('input/unknown', `${lab} has no ${what} "${name}".`, { field, fix });
+    throw new LabError('input/unknown', `${lab} has no ${noun} "${name}".`, { field, fix });
   };
   return links.flatMap((link) => {
-    const { from, to, network } = link;
+    const { from, to, network: requestedRole } = link;
     requireKnown('node', 'from', from, addressesByNode);
     requireKnown('node', 'to', to, addressesByNode);
-    if (network !== undefined) requireKnown('network', 'network', network, networkNamesByRole);
+    if (requestedRole !== undefined) requireKnown('network', 'network', requestedRole, networkNamesByRole);
     if (from === to)
       throw new LabError('input/invalid', `A link needs two nodes, but both are ${to}.`, { field: 'to' });
-    const isRequested = (role: string) => network === undefined || network === role;
-    const hasBothNodes = (name: string) => [from, to].every((end) => addressesByNode.get(end)?.has(name));
+    const isRequested = (role: string) => requestedRole === undefined || requestedRole === role;
+    const hasBothNodes = (networkName: string) =>
+      [from, to].every((node) => addressesByNode.get(node)?.has(networkName));
     const sharedRoles = [...networkNamesByRole]
       .filter(([role, name]) => isRequested(role) && hasBothNodes(name))
       .map(([role]) => role);
     if (sharedRoles.length > 0 || skipsUnlinked) return sharedRoles.map((role) => toLabLink(link, role));
-    const message = `${from} and ${to} are not both in ${network === undefined ? 'any network' : `the network ${network}`}.`;
+    const message = `${from} and ${to} are not both in ${requestedRole === undefined ? 'any network' : `the network ${requestedRole}`}.`;
     throw new LabError('input/invalid', message, { field: 'network' });
   });
 }

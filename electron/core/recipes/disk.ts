@@ -10,8 +10,8 @@ import type { RemovalRequest } from './lab.ts';
 export interface DiskSpec {
   readonly parts: readonly DiskPart[];
   /**
-   * Tells the user why this disk can only be wiped, and cannot be made slow, full or failing. For recipes in which no
-   * part has `writtenBy`. Without a full stop.
+   * Set if no part names its program, so that the disk can only be wiped. Tells the user why it cannot be made slow,
+   * full or failing. Without a full stop.
    */
   readonly whyNotReal?: string;
   /** Returns guard steps for the data that a node stores outside its databases, to run before its disk is wiped. */
@@ -24,8 +24,8 @@ export interface DiskPart {
   /** The user who owns the folders, or null for root. */
   readonly user: string | null;
   /**
-   * The server's program, as a path or a name on the PATH. Disk faults are injected into the program's calls. So set
-   * this only if the program changes its files with `write`, and syncs them with `fsync` or `fdatasync`.
+   * The server's program, as a path or a name on the PATH. Disk faults are injected into its system calls, so set this
+   * only if it changes its files with `write`, and syncs them with `fsync` or `fdatasync`.
    */
   readonly writtenBy?: string;
 }
@@ -43,6 +43,7 @@ export const diskFaultsParameter: Parameter = {
   default: false,
 };
 
+/** Whether a lab was deployed with the setting that enables disk faults. */
 export const hasDiskFaults = ({ settings }: Pick<LabRequest, 'settings'>): boolean => settings[diskFaultsKey] === true;
 
 /**

@@ -8,12 +8,11 @@ import { findReplicaComparer, guardDirectChange, type GuardDeps } from './guard-
 import { refuseSecondCluster } from './recovery/retained-nodes.ts';
 
 /**
- * Checks for data loss before nodes return, i.e. are started, restarted, resumed or reconnected. The steps:
+ * Checks for data loss before nodes return, i.e. are started, restarted, resumed or reconnected:
  * 1. Find the nodes that the action really brings back, and refuse if they would form a second cluster.
- * 2. Find out from the recipe's comparer (its means of comparing replicas) whether a returning node can lose writes at
- *    all.
+ * 2. Check whether, in this product, a returning node can lose writes at all.
  * 3. Only if so, inspect the lab and run the guard, because the inspection takes longer than the start itself.
- * @param names the nodes to act on; by default all nodes of the lab
+ * @param nodeNames the nodes to act on; by default all nodes of the lab
  * @param isImplied whether the start is part of another command rather than requested directly
  * @throws LabError 'input/invalid' if a replica with less data would become the replication source of the others
  */
@@ -21,69 +20,72 @@ export async function guardNodeReturn(
   deps: GuardDeps,
   lab: string,
   action: NodeAction,
-  names?: readonly string[],
+  nodeNames?: readonly string[],
   { isImplied = false } = {},
 ): Promise<void> {
   if (!isReturnAction(action)) return;
-  const found = await deps.labs.find(lab);
-  const isWholeLab = names === undefined;
-  const returning = found.nodes
-    .filter((one) => (names?.includes(one.node) ?? true) && comesBack(one, action, isWholeLab))
+  const resources = await deps.labs.find(lab);
+  const isWholeLab = nodeNames === undefined;
+  const returningNodes = resources.nodes
+    .filter((foundNode) => isTargeted(foundNode.node, nodeNames) && comesBack(foundNode, action, isWholeLab))
     .map(({ node, state }) => ({ node, isImplied, keepsMemory: action === 'reconnect' || state === 'paused' }));
   await refuseSecondCluster(
     deps,
     lab,
-    returning.map(({ node }) => node),
-    formatForceCommand(lab, action, names),
+    returningNodes.map(({ node }) => node),
+    formatForceCommand(lab, action, nodeNames),
   );
-  const comparer = await findReplicaComparer(deps, lab, found);
+  const comparer = await findReplicaComparer(deps, lab, resources);
   if (comparer === null) return;
-  // The recipe's comparer has each of these optional members only if the product has the corresponding risk.
+  // The recipe's replica comparer only has each of these optional members if the product has the corresponding risk.
   const mayPromoteStaleNode = comparer.findTakeoverLoss !== undefined || comparer.explainPendingFailover !== undefined;
   const isImpliedWithUnknownDisk = isImplied && comparer.isDiskUnknown === true;
   const mayStartWithoutData =
     comparer.explainEmptyStart !== undefined || (action === 'restart' && comparer.findUnsavedData !== undefined);
-  const canLoseWrites = ({ keepsMemory }: (typeof returning)[number]) =>
+  const canLoseWrites = ({ keepsMemory }: (typeof returningNodes)[number]) =>
     mayPromoteStaleNode || isImpliedWithUnknownDisk || (!keepsMemory && mayStartWithoutData);
-  if (!returning.some(canLoseWrites)) return;
+  if (!returningNodes.some(canLoseWrites)) return;
   await guardDirectChange(
     deps,
-    { lab, found, copies: comparer },
-    formatForceCommand(lab, action, names),
+    { lab, found: resources, copies: comparer },
+    formatForceCommand(lab, action, nodeNames),
     ({ databases }) =>
-      databases.flatMap((database) => returning.map((one): GuardedChange => ({ does: 'start', database, ...one }))),
+      databases.flatMap((database) =>
+        returningNodes.map((returningNode): GuardedChange => ({ does: 'start', database, ...returningNode })),
+      ),
   );
 }
 
 /**
  * Checks for data loss before nodes are shut down, since users expect a clean shutdown to keep their data.
- * @param names the nodes to stop; by default all nodes of the lab
+ * @param nodeNames the nodes to stop; by default all nodes of the lab
  * @throws LabError 'input/invalid' if some writes exist only in the memory of these nodes
  */
-export async function guardStop(deps: GuardDeps, lab: string, names?: readonly string[]): Promise<void> {
-  const found = await deps.labs.find(lab);
-  const comparer = await findReplicaComparer(deps, lab, found);
+export async function guardStop(deps: GuardDeps, lab: string, nodeNames?: readonly string[]): Promise<void> {
+  const resources = await deps.labs.find(lab);
+  const comparer = await findReplicaComparer(deps, lab, resources);
   if (comparer === null) return;
   // Not every engine can read the state of a failover manager from a stopped virtual machine, so check now whether the
   // next start would be safe.
   const checksNextStart =
-    comparer.findTakeoverLoss !== undefined && usesVirtualMachines(readRequestOrGuess(lab, found));
+    comparer.findTakeoverLoss !== undefined && usesVirtualMachines(readRequestOrGuess(lab, resources));
   const mayHaveMemoryOnlyData = comparer.explainEmptyStart !== undefined || comparer.findUnsavedData !== undefined;
   if (!checksNextStart && !mayHaveMemoryOnlyData) return;
-  const stoppingNodes = found.nodes
-    .filter(({ node, state }) => (names?.includes(node) ?? true) && (state === 'running' || state === 'paused'))
+  const stoppingNodes = resources.nodes
+    .filter(({ node, state }) => isTargeted(node, nodeNames) && (state === 'running' || state === 'paused'))
     .map(({ node }) => node);
   if (stoppingNodes.length === 0) return;
   await guardDirectChange(
     deps,
-    { lab, found, copies: comparer },
-    formatForceCommand(lab, 'stop', names),
+    { lab, found: resources, copies: comparer },
+    formatForceCommand(lab, 'stop', nodeNames),
     ({ databases }) =>
       databases.flatMap((database): readonly GuardedChange[] => {
         const stopsPrimary = database.replicas.some(
           ({ node, leads, answers }) => answers && leads && stoppingNodes.includes(node),
         );
-        // The next start brings the unresponsive replicas back too, so check them as returning nodes (`reunite`).
+        // At the next start, the failover manager can reach the unresponsive replicas again. The change `reunite`
+        // checks that.
         const unresponsive = checksNextStart && stopsPrimary ? database.replicas.filter(({ answers }) => !answers) : [];
         return [
           { does: 'stop', database, nodes: stoppingNodes },
@@ -94,9 +96,13 @@ export async function guardStop(deps: GuardDeps, lab: string, names?: readonly s
 }
 
 /** Formats the command that performs the action despite the guard, for the fix of a refusal. */
-function formatForceCommand(lab: string, action: NodeAction, names: readonly string[] = []): string {
-  return `\`${['quorate', action, lab, ...(names.length === 1 ? names : []), '--force'].join(' ')}\` in a shell`;
+function formatForceCommand(lab: string, action: NodeAction, nodeNames: readonly string[] = []): string {
+  return `\`${['quorate', action, lab, ...(nodeNames.length === 1 ? nodeNames : []), '--force'].join(' ')}\` in a shell`;
 }
+
+/** Whether a command applies to a node. Without a list of names, it applies to all. */
+const isTargeted = (node: string, nodeNames: readonly string[] | undefined): boolean =>
+  nodeNames?.includes(node) ?? true;
 
 /**
  * Whether the action brings this node back, given its current state.

@@ -7,42 +7,44 @@ import type { Engines, LabListing } from '../../engines/engine.ts';
  * @throws LabError 'engine/unreachable' | 'engine/denied', with the fix, if the listing is incomplete
  */
 export async function listLabNames(engine: LabListing): Promise<readonly string[]> {
-  let found = await engine.list();
-  if (found.missing.length > 0) {
+  let listing = await engine.list();
+  const isIncomplete = () => listing.missing.length > 0;
+  if (isIncomplete()) {
     const health = await engine.health();
-    // The first listing may have come while engine discovery was still in progress. The health check waits for it, so
-    // list again.
-    if (health.state === 'ready') found = await engine.list();
-    if (found.missing.length > 0) throwIncompleteListing(health, found.missing);
+    // The first listing may have come while engine discovery was still in progress. The health check has waited for the
+    // discovery, so list again.
+    if (health.state === 'ready') listing = await engine.list();
+    if (isIncomplete()) throwIncompleteListing(health, listing.missing);
   }
-  return [...new Set([...found.nodes, ...found.networks].map((one) => one.lab))];
+  return [...new Set([...listing.nodes, ...listing.networks].map((resource) => resource.lab))];
 }
 
 /**
  * Lists the names that a new lab cannot use: those of existing labs, and those of destroyed labs that still have
  * snapshots.
- * @param requested the name that the user chose
- * @throws LabError 'input/taken' if `requested` belongs to a destroyed lab with snapshots | 'engine/*'
+ * @throws LabError 'input/taken' if `requestedName` belongs to a destroyed lab with snapshots | 'engine/*'
  */
 export async function listTakenLabNames(
   engine: LabListing & Pick<Engines, 'snapshots'>,
-  requested: string | undefined,
+  requestedName: string | undefined,
 ): Promise<readonly string[]> {
-  const names = await listLabNames(engine);
-  const destroyed = (await engine.snapshots.list()).map(({ lab }) => lab).filter((lab) => !names.includes(lab));
-  if (requested !== undefined && destroyed.includes(requested))
-    throw new LabError('input/taken', `There are still snapshots of an earlier lab named ${requested}.`, {
+  const existingNames = await listLabNames(engine);
+  const destroyedNames = (await engine.snapshots.list())
+    .map(({ lab }) => lab)
+    .filter((lab) => !existingNames.includes(lab));
+  if (requestedName !== undefined && destroyedNames.includes(requestedName))
+    throw new LabError('input/taken', `There are still snapshots of an earlier lab named ${requestedName}.`, {
       field: 'name',
-      fix: `Choose another name, or restore or remove them: \`quorate snapshot list ${requested}\``,
+      fix: `Choose another name, or restore or remove them: \`quorate snapshot list ${requestedName}\``,
     });
-  return [...names, ...new Set(destroyed)];
+  return [...existingNames, ...new Set(destroyedNames)];
 }
 
-/** Throws the error for an incomplete listing. `missing` describes what could not be listed. */
-function throwIncompleteListing({ state, message, fix }: EngineHealth, missing: readonly string[]): never {
-  const why = state === 'ready' ? 'The engine is running, but could not list its labs.' : message;
-  throw new LabError(state === 'denied' ? 'engine/denied' : 'engine/unreachable', why, {
-    detail: missing.join('\n'),
+/** Throws the error for an incomplete listing. @param unlistedParts describes what could not be listed */
+function throwIncompleteListing({ state, message, fix }: EngineHealth, unlistedParts: readonly string[]): never {
+  const reason = state === 'ready' ? 'The engine is running, but could not list its labs.' : message;
+  throw new LabError(state === 'denied' ? 'engine/denied' : 'engine/unreachable', reason, {
+    detail: unlistedParts.join('\n'),
     ...(fix === '' ? {} : { fix }),
   });
 }

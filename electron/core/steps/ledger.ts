@@ -14,8 +14,8 @@ export interface LedgerCommand {
 }
 
 /**
- * Returns the step as it is shown in progress, errors and the history: the label that holds a whole recipe file is
- * replaced with a placeholder. Exported scripts use the unabridged step.
+ * Returns the step as it is shown in progress output, errors and the command history. The networks of a recipe folder's
+ * lab have a label with the whole recipe file, which is replaced with a placeholder here.
  */
 export function abridgeStep(step: Step): Step {
   if (step.kind !== 'networks') return step;
@@ -27,25 +27,33 @@ export function abridgeStep(step: Step): Step {
   return { ...step, networks };
 }
 
-/** Lists the commands that a step will run, in plan order. */
-export function listLedgerCommands(step: Step, lines: EngineCommandLines, lab: string): readonly LedgerCommand[] {
+/** Lists the commands that a step will run, in plan order. Steps that wait or run Quorate's own code have none. */
+export function listLedgerCommands(
+  step: Step,
+  engineCommands: EngineCommandLines,
+  labName: string,
+): readonly LedgerCommand[] {
+  const getFullName = (node: string) => `${labName}-${node}`;
+  const keepsReplacedVolumes = false;
   const onEngine = (commandLines: readonly string[]) => commandLines.map((line) => ({ on: 'engine', line }));
   switch (step.kind) {
     case 'image':
-      return onEngine([lines.findImage(step.tag, step.vm)]);
+      return onEngine([engineCommands.findImage(step.tag, step.vm)]);
     case 'networks':
-      return onEngine(step.networks.map((network) => lines.createNetwork(network)));
+      return onEngine(step.networks.map((network) => engineCommands.createNetwork(network)));
     case 'nodes':
       return onEngine([
-        ...(step.replacedNodes ?? []).map((node) => lines.removeNode(`${lab}-${node}`, false)),
-        ...step.nodes.map((node) => lines.createNode(node).join(' && ')),
-        ...step.nodes.flatMap(({ name }) => fillNodeCommandTemplates(lines.actions, 'start', name)),
+        ...(step.replacedNodes ?? []).map((node) => engineCommands.removeNode(getFullName(node), keepsReplacedVolumes)),
+        ...step.nodes.map((node) => engineCommands.createNode(node).join(' && ')),
+        ...step.nodes.flatMap(({ name }) => fillNodeCommandTemplates(engineCommands.actions, 'start', name)),
       ]);
     case 'commands':
       return step.chains.flat().map((command) => ({ on: command.node, line: formatCommandLine(command) }));
     case 'copy':
-      return step.to.flatMap((to) =>
-        onEngine(step.paths.map((path) => lines.copyFile(`${lab}-${step.from}`, `${lab}-${to}`, path))),
+      return step.to.flatMap((targetNode) =>
+        onEngine(
+          step.paths.map((path) => engineCommands.copyFile(getFullName(step.from), getFullName(targetNode), path)),
+        ),
       );
     case 'wait':
     case 'procedure':
@@ -53,15 +61,21 @@ export function listLedgerCommands(step: Step, lines: EngineCommandLines, lab: s
     case 'work':
       return step.lines;
     case 'node':
-      return onEngine(fillNodeCommandTemplates(lines.actions, step.action, `${lab}-${step.node}`, step.addresses));
+      return onEngine(
+        fillNodeCommandTemplates(engineCommands.actions, step.action, getFullName(step.node), step.addresses),
+      );
     case 'power-cut':
-      return onEngine(step.nodes.flatMap((node) => fillNodeCommandTemplates(lines.actions, 'kill', `${lab}-${node}`)));
+      return onEngine(
+        step.nodes.flatMap((node) => fillNodeCommandTemplates(engineCommands.actions, 'kill', getFullName(node))),
+      );
     case 'remove-nodes':
-      return onEngine(step.nodes.map((node) => lines.removeNode(`${lab}-${node}`, step.keepVolumes === true)));
+      return onEngine(
+        step.nodes.map((node) => engineCommands.removeNode(getFullName(node), step.keepVolumes === true)),
+      );
     case 'remove-networks':
-      return onEngine(step.networks.map((network) => lines.removeNetwork(network)));
+      return onEngine(step.networks.map((network) => engineCommands.removeNetwork(network)));
     case 'remove-volumes':
-      return onEngine(step.volumes.map((volume) => lines.removeVolume(volume)));
+      return onEngine(step.volumes.map((volume) => engineCommands.removeVolume(volume)));
     default:
       return assertNever(step);
   }

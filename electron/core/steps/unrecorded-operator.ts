@@ -6,8 +6,8 @@ import { resolveCommandInput } from './command-input.ts';
 import { resolveArguments, maxReadOutputChars, type NodeCommand, type Operator } from './step.ts';
 
 /**
- * Creates an operator (an object that runs commands in nodes) for use outside a step, so its commands are not recorded.
- * Without `signal` it cannot be cancelled, which is what an undo needs.
+ * Creates an operator for use outside a step, so its commands are not recorded. Without `signal` it cannot be
+ * cancelled, which is what a rollback needs.
  */
 export function createUnrecordedOperator(
   engine: NodeAccess,
@@ -15,23 +15,23 @@ export function createUnrecordedOperator(
   signal?: AbortSignal,
   timeoutMs = 60_000,
 ): Operator {
-  // The outputs of earlier commands by the name of their `capture`, for later commands to use.
-  const captured = new Map<string, string>();
-  const getNode = (node: string) => {
+  // A command can store its output under a name (`capture`), for later commands to use.
+  const capturedOutputs = new Map<string, string>();
+  const requireNode = (node: string) => {
     const found = nodes.find((one) => one.node === node);
     if (found === undefined) throw new LabError('engine/not-found', `${node} does not exist.`);
     return found;
   };
-  /** Runs a command, and throws on a timeout. A non-zero exit code is returned. */
-  const attempt = async (command: NodeCommand, options: Pick<ExecOptions, 'outputLimit' | 'onOutput'> = {}) => {
-    const { id, timeoutFactor = 1 } = getNode(command.node);
-    const argv = resolveArguments(command.words, captured);
+  /** Runs a command, and returns its result even if the exit code is not 0. Throws on a timeout. */
+  const tryRun = async (command: NodeCommand, options: Pick<ExecOptions, 'outputLimit' | 'onOutput'> = {}) => {
+    const { id, timeoutFactor = 1 } = requireNode(command.node);
+    const argv = resolveArguments(command.words, capturedOutputs);
     const scaledTimeoutMs = timeoutMs * timeoutFactor;
     const result = await engine.exec(id, argv, {
       timeout: scaledTimeoutMs,
       ...options,
-      ...(signal && { signal }),
-      ...resolveCommandInput(command, captured),
+      ...(signal === undefined ? {} : { signal }),
+      ...resolveCommandInput(command, capturedOutputs),
     });
     if (result.timedOut)
       throw new LabError(
@@ -41,28 +41,28 @@ export function createUnrecordedOperator(
           detail: `${result.stdout}${result.stderr}`,
         },
       );
-    if (command.capture !== undefined) captured.set(command.capture.name, result.stdout.trim());
+    if (command.capture !== undefined) capturedOutputs.set(command.capture.name, result.stdout.trim());
     return result;
   };
   /** Runs a command that must succeed, and returns its whole stdout. */
-  const read = async (command: NodeCommand) => {
-    const { exitCode, stdout, stderr, outOfMemory } = await attempt(command, { outputLimit: maxReadOutputChars });
+  const readStdout = async (command: NodeCommand) => {
+    const { exitCode, stdout, stderr, outOfMemory } = await tryRun(command, { outputLimit: maxReadOutputChars });
     if (exitCode === 0) return stdout;
-    const line = resolveArguments(command.words, captured).join(' ');
-    if (outOfMemory) throw createOutOfMemoryError(`"${line}"`, getNode(command.node), exitCode, stderr);
-    throw new LabError('command/failed', `"${line}" failed on ${command.node} with exit code ${exitCode}.`, {
+    const commandLine = resolveArguments(command.words, capturedOutputs).join(' ');
+    if (outOfMemory) throw createOutOfMemoryError(`"${commandLine}"`, requireNode(command.node), exitCode, stderr);
+    throw new LabError('command/failed', `"${commandLine}" failed on ${command.node} with exit code ${exitCode}.`, {
       detail: `${stdout}${stderr}`,
     });
   };
   return {
-    attempt: (command, onOutput) => attempt(command, onOutput && { onOutput }),
-    read,
-    run: async (command) => (await read(command)).trim(),
+    attempt: (command, onOutput) => tryRun(command, onOutput === undefined ? {} : { onOutput }),
+    read: readStdout,
+    run: async (command) => (await readStdout(command)).trim(),
     file: async (node, path) => {
-      const content = await engine.copyFrom(getNode(node).id, path);
+      const content = await engine.copyFrom(requireNode(node).id, path);
       return content === null ? null : new TextDecoder().decode(content);
     },
-    listFolder: (node, path) => engine.listFolder(getNode(node).id, path),
-    folder: (node, path) => engine.copyFolderFrom(getNode(node).id, path),
+    listFolder: (node, path) => engine.listFolder(requireNode(node).id, path),
+    folder: (node, path) => engine.copyFolderFrom(requireNode(node).id, path),
   };
 }

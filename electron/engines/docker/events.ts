@@ -14,10 +14,10 @@ interface EventLine {
 }
 
 /**
- * Maps the engine's event actions to those of `EngineEvent`. Podman reports `remove` and `died` for `destroy` and
- * `die`.
+ * Maps the actions that Docker and Podman report to those of `EngineEvent`. Podman says `remove` for `destroy`, and
+ * `died` for `die`.
  */
-const actionsByEngineAction: Readonly<Record<string, string>> = {
+const actionsByDockerAction: Readonly<Record<string, string>> = {
   create: 'create',
   start: 'start',
   die: 'die',
@@ -42,11 +42,11 @@ interface Subscriber {
 
 /**
  * The event stream of a Docker-compatible engine. All subscribers share one connection, which stays open while there
- * are any. `followEvents` reads the connection line by line, and `readEvent` converts each line into an event of a lab.
+ * are any.
  */
 export class DockerEvents {
   readonly #subscribers = new Set<Subscriber>();
-  #stream: { readonly accepted: Promise<void>; readonly abort: AbortController } | null = null;
+  #stream: { readonly accepted: Promise<void>; readonly controller: AbortController } | null = null;
 
   constructor(private readonly api: DockerApi) {}
 
@@ -60,16 +60,16 @@ export class DockerEvents {
     this.#subscribers.add(subscriber);
     signal.addEventListener('abort', () => this.#unsubscribe(subscriber), { once: true });
     try {
-      await this.#open();
+      await this.#ensureStreamOpen();
     } catch (error) {
       this.#unsubscribe(subscriber);
       throw error;
     }
   }
 
-  #open(): Promise<void> {
+  #ensureStreamOpen(): Promise<void> {
     if (this.#stream !== null) return this.#stream.accepted;
-    const abort = new AbortController();
+    const controller = new AbortController();
     const broadcast = (event: EngineEvent) => {
       for (const subscriber of [...this.#subscribers]) subscriber.onEvent(event);
     };
@@ -79,21 +79,20 @@ export class DockerEvents {
       this.#subscribers.clear();
       for (const subscriber of subscribers) subscriber.onEnd();
     };
-    this.#stream = { accepted: followEvents(this.api, broadcast, endSubscriptions, abort.signal), abort };
+    this.#stream = { accepted: followEvents(this.api, broadcast, endSubscriptions, controller.signal), controller };
     return this.#stream.accepted;
   }
 
   #unsubscribe(subscriber: Subscriber): void {
     if (!this.#subscribers.delete(subscriber) || this.#subscribers.size > 0) return;
-    this.#stream?.abort.abort();
+    this.#stream?.controller.abort();
     this.#stream = null;
   }
 }
 
 /**
- * Follows `/events` until the signal aborts or the connection closes. Resolves when the engine has accepted the
- * request. Network events carry no labels, so their lab is looked up. `connect` and `disconnect` are reported as events
- * of the node.
+ * Reports the events of labs from `/events`, until the signal aborts or the connection closes. Resolves when the engine
+ * has accepted the request.
  */
 async function followEvents(
   api: DockerApi,
@@ -107,7 +106,7 @@ async function followEvents(
     path: '/events',
     // A label filter would drop all network events. Filtering by action excludes exec events, which every command
     // causes.
-    query: { filters: { type: ['container', 'network'], event: Object.keys(actionsByEngineAction) } },
+    query: { filters: { type: ['container', 'network'], event: Object.keys(actionsByDockerAction) } },
     purpose: 'follow events',
     signal,
   });
@@ -125,7 +124,7 @@ async function followEvents(
     for (const line of lines) {
       if (line.trim() === '') continue;
       queue = queue.then(async () => {
-        const event = await readEvent(JSON.parse(line) as EventLine, labCache);
+        const event = await toEngineEvent(JSON.parse(line) as EventLine, labCache);
         if (event !== null && !signal.aborted) onEvent(event);
       });
     }
@@ -138,41 +137,58 @@ async function followEvents(
 }
 
 /**
- * Converts an engine event into an event of a lab, or returns null if it concerns no lab. The cases, in order: a node
- * joins or leaves a network, a network changes, a link fault sidecar changes, a node changes.
+ * Converts a line of the event stream into an event of a lab, or returns null if it concerns no lab. The cases, in
+ * order: a node joins or leaves a network, a network changes, a link fault sidecar changes, a node changes.
  */
-async function readEvent(line: EventLine, labCache: LabLookupCache): Promise<EngineEvent | null> {
+async function toEngineEvent(line: EventLine, labCache: LabLookupCache): Promise<EngineEvent | null> {
   const id = line.Actor?.ID ?? '';
   const attributes = line.Actor?.Attributes ?? {};
-  const action = actionsByEngineAction[line.Action ?? ''];
+  const action = actionsByDockerAction[line.Action ?? ''];
   if (action === undefined || id === '') return null;
   const at = line.timeNano === undefined ? (line.time ?? 0) * 1000 : Math.floor(line.timeNano / 1e6);
   if (line.Type === 'network') {
     if (action === 'connect' || action === 'disconnect') {
-      // Docker reports the node's id in an attribute, and Podman as the id of the event.
+      // The node's id is in an attribute on Docker, and is the actor's id on Podman.
       const node = await labCache.findNode(attributes['container'] ?? id);
-      return node && { at, kind: 'node', action, ...node, exitCode: null };
+      return node === null ? null : { at, kind: 'node', action, ...node, exitCode: null };
     }
     const name = attributes['name'] ?? '';
     const lab = await labCache.findLabOfNetwork(name, action === 'destroy');
     return lab === null ? null : { at, kind: 'network', action, lab, name, id, exitCode: null };
   }
-  // The `links` label marks a sidecar that applies link faults. An event of such a sidecar means that the faults of its
-  // lab may have changed. `kill` and `stop` are skipped, because the sidecar's exit has its own event.
-  const faultLab = attributes[labelKeys.links] === undefined ? undefined : attributes[labelKeys.sidecarOf];
-  if (faultLab !== undefined && action !== 'kill' && action !== 'stop')
-    return { at, kind: 'network', action: 'links', lab: faultLab, name: attributes['name'] ?? '', id, exitCode: null };
+  // An event of a sidecar that applies link faults means that its lab's faults may have changed. `kill` and `stop` are
+  // skipped, because the sidecar's exit has its own event.
+  const isLinkFaultSidecar = attributes[labelKeys.links] !== undefined;
+  const sidecarLab = isLinkFaultSidecar ? attributes[labelKeys.sidecarOf] : undefined;
+  if (sidecarLab !== undefined && action !== 'kill' && action !== 'stop')
+    return {
+      at,
+      kind: 'network',
+      action: 'links',
+      lab: sidecarLab,
+      name: attributes['name'] ?? '',
+      id,
+      exitCode: null,
+    };
   const lab = attributes[labelKeys.lab];
   if (lab === undefined || lab === '') return null;
   const name = attributes[labelKeys.node] ?? attributes['name'] ?? '';
   labCache.updateNode(id, lab, name, action === 'destroy');
-  const code = action === 'die' ? (attributes['exitCode'] ?? attributes['containerExitCode']) : undefined;
-  return { at, kind: 'node', action, lab, name, id, exitCode: code === undefined ? null : Number(code) };
+  const exitCodeText = action === 'die' ? (attributes['exitCode'] ?? attributes['containerExitCode']) : undefined;
+  return {
+    at,
+    kind: 'node',
+    action,
+    lab,
+    name,
+    id,
+    exitCode: exitCodeText === undefined ? null : Number(exitCodeText),
+  };
 }
 
 /**
- * A cache that maps container ids and network names to their labs. It is filled from events, and from the engine on a
- * miss.
+ * A cache that finds the lab of a container id or a network name, since network events carry no labels. It is filled
+ * from events, and from the engine on a miss.
  */
 class LabLookupCache {
   private readonly nodes = new Map<string, { readonly lab: string; readonly name: string; readonly id: string }>();

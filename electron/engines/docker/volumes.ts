@@ -23,8 +23,8 @@ export async function createVolume(
 }
 
 /**
- * Removes a volume. Succeeds if there is no such volume. If the volume is in use, removes leftover copy containers and
- * tries once more.
+ * Removes a volume. Succeeds if there is no such volume. If the volume is in use, removes any leftover helper
+ * containers and tries once more.
  */
 export async function removeVolume(api: DockerApi, name: string): Promise<void> {
   // The data of a node can have hundreds of thousands of files.
@@ -34,7 +34,7 @@ export async function removeVolume(api: DockerApi, name: string): Promise<void> 
     await remove();
   } catch (error) {
     if (!(error instanceof LabError && error.code === 'engine/conflict')) throw error;
-    const removedCount = await removeLeftovers(api, name);
+    const removedCount = await removeLeftoverHelpers(api, name);
     if (removedCount === 0) throw error;
     await remove();
   }
@@ -45,11 +45,11 @@ export async function removeVolume(api: DockerApi, name: string): Promise<void> 
  * snapshot.
  * @returns how many there were
  */
-async function removeLeftovers(api: DockerApi, volume: string): Promise<number> {
+async function removeLeftoverHelpers(api: DockerApi, volume: string): Promise<number> {
   const containers = await api.withClient({ purpose: `list users of the volume ${volume}` }, (docker) =>
     docker.listContainers({ all: true, filters: { volume: [volume] } }),
   );
-  // A container that copies a volume has the label of a snapshot but, unlike a restored node, belongs to no lab.
+  // A helper container has the label of a snapshot but, unlike a restored node, belongs to no lab.
   const leftovers = containers.filter(
     ({ Labels: labels }) => labels?.[labelKeys.snapshotOf] !== undefined && !labels[labelKeys.lab],
   );
@@ -63,10 +63,8 @@ async function removeLeftovers(api: DockerApi, volume: string): Promise<number> 
 }
 
 /**
- * Creates the volumes of a node. A volume that already exists is reused if the node replaces its previous container
- * (`spec.takesOver`), and recreated otherwise.
- * @returns `made`: the names of the created volumes. `labels`: the labels that the new container inherits from reused
- *   volumes
+ * Creates the volumes of a node. A volume that already exists is reused if the node replaces its previous container,
+ * and recreated otherwise. In the first case, the new container inherits labels from the volume.
  * @throws LabError 'engine/conflict' if a volume with that name belongs to another node
  */
 export async function createNodeVolumes(
@@ -76,18 +74,20 @@ export async function createNodeVolumes(
   const createdNames: string[] = [];
   let inheritedLabels = {};
   for (const { name } of spec.volumes ?? []) {
-    const labels = await findVolumeLabels(api, name);
-    if (labels !== null) {
-      if (labels[labelKeys.lab] !== spec.lab || labels[labelKeys.node] !== spec.node) {
+    const existingLabels = await findVolumeLabels(api, name);
+    const alreadyExists = existingLabels !== null;
+    if (alreadyExists) {
+      if (existingLabels[labelKeys.lab] !== spec.lab || existingLabels[labelKeys.node] !== spec.node) {
         throw new LabError(
           'engine/conflict',
           `A volume named ${name} already exists and does not belong to ${spec.name}.`,
         );
       }
-      if (spec.takesOver === true) {
+      const replacesContainer = spec.takesOver === true;
+      if (replacesContainer) {
         // This label marks a node that joined after the deploy.
-        const added = labels[labelKeys.added];
-        if (added !== undefined) inheritedLabels = { [labelKeys.added]: added };
+        const addedLabel = existingLabels[labelKeys.added];
+        if (addedLabel !== undefined) inheritedLabels = { [labelKeys.added]: addedLabel };
         continue;
       }
       await removeVolume(api, name);
@@ -110,8 +110,7 @@ export async function listNodeVolumes(api: DockerApi, id: string): Promise<reado
 
 async function findVolumeLabels(api: DockerApi, name: string): Promise<Readonly<Record<string, string>> | null> {
   try {
-    const what = `inspect the volume ${name}`;
-    const response = await api.withClient({ purpose: what }, (docker) =>
+    const response = await api.withClient({ purpose: `inspect the volume ${name}` }, (docker) =>
       docker.getVolume(encodeURIComponent(name)).inspect(),
     );
     return response.Labels ?? {};

@@ -14,38 +14,40 @@ import { listFoundLinks, withLinksLock, type EngineLinks, type LinkEdit } from '
  */
 export function createSwitchLinks(api: DockerApi, socketPath: string): EngineLinks {
   /**
-   * Applies `edit` to the lab's faults. Returns the resulting faults (`desired`), and for each network whose faults
-   * change an API `call` with the equivalent curl command `line` to show to the user.
+   * Applies `edit` to the lab's faults. Returns the resulting faults, and an API call for each network whose faults
+   * change.
    */
   const planCalls = async (lab: string, edit: LinkEdit) => {
     const networks = await listNetworks(api, lab);
-    const before = normaliseLinks(listFoundLinks({ networks }));
-    const desired = normaliseLinks(edit(before));
+    const oldFaults = normaliseLinks(listFoundLinks({ networks }));
+    const newFaults = normaliseLinks(edit(oldFaults));
     const calls = networks.flatMap(({ name, labels }) => {
       // Link faults refer to a network by its role in the lab, not by its full name.
       const role = labels[labelKeys.role] ?? '';
-      const body = { Links: listNetworkLinks(desired, role) };
-      const isUnchanged = JSON.stringify(body.Links) === JSON.stringify(listNetworkLinks(before, role));
+      const body = { Links: listNetworkLinks(newFaults, role) };
+      const isUnchanged = JSON.stringify(body.Links) === JSON.stringify(listNetworkLinks(oldFaults, role));
       if (isUnchanged) return [];
       const path = `/networks/${encodeURIComponent(name)}/links`;
       const curlArgs = ['--data', JSON.stringify(body), `http://localhost${path}`];
-      const line = formatShellLine(['curl', '--unix-socket', socketPath, ...curlArgs]);
-      return [{ line, call: { method: 'POST', path, body, purpose: `change the links of the network ${name}` } }];
+      const curlCommand = formatShellLine(['curl', '--unix-socket', socketPath, ...curlArgs]);
+      return [
+        { curlCommand, request: { method: 'POST', path, body, purpose: `change the links of the network ${name}` } },
+      ];
     });
-    return { desired, calls };
+    return { newFaults, calls };
   };
   return {
     change: (lab, edit, { signal, onCommand }) =>
       withLinksLock(lab, signal, async () => {
-        const { desired, calls } = await planCalls(lab, edit);
-        const pending = calls.map(async ({ line, call }) => {
-          const done = api.json(call);
-          onCommand?.(line, done);
-          await done;
+        const { newFaults, calls } = await planCalls(lab, edit);
+        const pendingCalls = calls.map(async ({ curlCommand, request }) => {
+          const response = api.json(request);
+          onCommand?.(curlCommand, response);
+          await response;
         });
-        await waitForAll(pending);
-        return desired;
+        await waitForAll(pendingCalls);
+        return newFaults;
       }),
-    previewCommands: async (lab, edit) => (await planCalls(lab, edit)).calls.map(({ line }) => line),
+    previewCommands: async (lab, edit) => (await planCalls(lab, edit)).calls.map(({ curlCommand }) => curlCommand),
   };
 }

@@ -20,20 +20,20 @@ interface Listeners {
 }
 
 /**
- * How many polls to wait for the reason why a tap ended. A destroy removes the sidecars before their nodes, so the
- * reason can appear late.
+ * How many polls to wait for the reason why a tap ended. Destroying a lab removes the sidecars before their nodes, so
+ * the reason can appear late.
  */
 const maxPollsWithoutReason = 8;
 /**
- * How many polls follow the loss of the last point. The reason can still change, because a node stops before it is
- * removed, and is removed before its lab.
+ * How many more polls follow once all points are lost. They let the final reason appear: when a lab is destroyed, its
+ * nodes first stop, then disappear.
  */
 const pollsAfterLastLoss = 2;
 
 /**
  * Polls the engine during a packet capture, to learn the lab's cut links, its addresses, and which nodes are gone. It
- * does not start the lab's observers, whose own connections would be captured.
- * A tap is the stream of packets from one capture point. A point is lost when its node stops or is disconnected.
+ * does not start the lab's observers, whose own connections would be captured. A capture point is *lost* when its node
+ * stops or is disconnected.
  */
 export class CaptureLabPoller {
   readonly cuts = new CutHistory();
@@ -43,10 +43,10 @@ export class CaptureLabPoller {
 
   constructor(
     private readonly options: CapturePollOptions,
-    initial: FoundResources,
+    initialResources: FoundResources,
   ) {
-    this.#resources = initial;
-    this.#record(initial, Date.now());
+    this.#resources = initialResources;
+    this.#recordPoll(initialResources, Date.now());
   }
 
   /** The names of all nodes at the last poll. */
@@ -57,23 +57,25 @@ export class CaptureLabPoller {
   /** Returns the node that has this IP or Ethernet address, or had it last. */
   readonly findNodeByAddress = (address: string): string | undefined => this.#nodesByAddress.get(address);
 
-  #record(found: FoundResources, queriedAt: number): void {
-    this.#resources = found;
-    this.cuts.recordPoll(found, { from: queriedAt, to: Date.now() });
-    for (const { node, attached, macs = {} } of found.nodes)
-      for (const address of [...attached.map((one) => one.address), ...Object.values(macs)])
-        this.#nodesByAddress.set(address, node);
+  #recordPoll(resources: FoundResources, queriedAt: number): void {
+    this.#resources = resources;
+    this.cuts.recordPoll(resources, { from: queriedAt, to: Date.now() });
+    for (const { node, attached, macs = {} } of resources.nodes) {
+      const ipAddresses = attached.map(({ address }) => address);
+      for (const address of [...ipAddresses, ...Object.values(macs)]) this.#nodesByAddress.set(address, node);
+    }
   }
 
   /**
-   * Starts polling. It stops the taps of nodes that are gone, and calls `onEnd` when none is left.
-   * @param taps in the order of the points
+   * Starts polling. It stops the tap of each lost point, and calls `onEnd` when no tap is left.
+   * @param taps one for each of `options.points`, in the same order
    */
   follow(taps: readonly PacketTap[], listeners: Listeners): void {
     this.#pollUntilAllPointsAreLost(taps, listeners).catch((thrown: unknown) => {
       if (this.#closing.signal.aborted) return;
       const { code, message } = toWireError(thrown);
-      if (code === 'input/unknown') listeners.onEnd('gone', `${this.options.lab} was destroyed.`);
+      const isLabGone = code === 'input/unknown';
+      if (isLabGone) listeners.onEnd('gone', `${this.options.lab} was destroyed.`);
       else listeners.onEnd('failed', message);
     });
   }
@@ -88,7 +90,7 @@ export class CaptureLabPoller {
     const pollsSinceTapEnded = new Map<PacketTap, number>();
     while (lossReasons.size < points.length) {
       await this.#poll(taps);
-      const knownLosses = new Set(lossReasons.values());
+      const reportedReasons = new Set(lossReasons.values());
       for (const [index, point] of points.entries()) {
         const tap = taps[index];
         if (tap === undefined || lossReasons.has(point)) continue;
@@ -100,35 +102,36 @@ export class CaptureLabPoller {
           // The tap has ended, but the engine does not show a reason yet.
           pollsSinceTapEnded.set(tap, (pollsSinceTapEnded.get(tap) ?? 0) + 1);
         }
-        if (lossReason === null && pollsSinceTapEnded.get(tap) === maxPollsWithoutReason)
+        const hasEndedWithoutReason = lossReason === null && pollsSinceTapEnded.get(tap) === maxPollsWithoutReason;
+        if (hasEndedWithoutReason)
           return onEnd('failed', `The capture on ${point.node} has ended early. ${tap.errorOutput}`.trim());
       }
       const hasRemainingPoints = lossReasons.size < points.length;
       if (hasRemainingPoints) {
-        const newLosses = [...new Set(lossReasons.values())].filter((loss) => !knownLosses.has(loss));
-        for (const loss of newLosses) onNote(`${loss}. The capture goes on elsewhere.`);
+        const newReasons = [...new Set(lossReasons.values())].filter((reason) => !reportedReasons.has(reason));
+        for (const reason of newReasons) onNote(`${reason}. The capture goes on elsewhere.`);
       }
     }
     for (let count = 0; count < pollsAfterLastLoss; count++) await this.#poll(taps);
     if (this.#resources.nodes.length === 0) return onEnd('gone', `${this.options.lab} was destroyed.`);
-    const finalLosses = [...lossReasons].map(
-      ([point, loss]) => describeLostCapturePoint(point, this.#resources) ?? loss,
+    const finalReasons = [...lossReasons].map(
+      ([point, reason]) => describeLostCapturePoint(point, this.#resources) ?? reason,
     );
-    onEnd('gone', [...new Set(finalLosses)].map((loss) => `${loss}.`).join(' '));
+    onEnd('gone', [...new Set(finalReasons)].map((reason) => `${reason}.`).join(' '));
   }
 
   async #poll(taps: readonly PacketTap[]): Promise<void> {
     const { signal } = this.#closing;
     await sleep(this.options.intervalMs, undefined, { signal });
     const queriedAt = Date.now();
-    const found = await this.options.find().catch((thrown: unknown) => {
+    const resources = await this.options.find().catch((thrown: unknown) => {
       // A busy engine can fail a poll while its streams continue, so ignore that as long as a tap is running.
       const isLabGone = toWireError(thrown).code === 'input/unknown';
       if (isLabGone || taps.every(({ hasEnded }) => hasEnded)) throw thrown;
       return null;
     });
     signal.throwIfAborted();
-    if (found !== null) this.#record(found, queriedAt);
+    if (resources !== null) this.#recordPoll(resources, queriedAt);
   }
 
   close(): void {
@@ -137,8 +140,8 @@ export class CaptureLabPoller {
 }
 
 /**
- * Detects a node that was disconnected and reconnected between two polls, which gave it a new interface. Returns the
- * text for that, or null.
+ * Describes the loss of a tap's interface, or returns null. This catches a node that was disconnected and reconnected
+ * between two polls, since that gives it a new interface.
  */
 function describeLostInterface({ hasEnded, errorOutput, point }: PacketTap): string | null {
   return hasEnded && errorOutput.includes('The interface disappeared') ? `${point.node} has lost its interface` : null;

@@ -14,14 +14,14 @@ import { PacketDecoder } from './decode/decoder.ts';
 import type { CapturedMessage } from './decode/tcp-flow.ts';
 import { buildSequenceDiagram } from './sequence.ts';
 
-/** The approximate number of bytes of the pcap file in one response. */
-const chunkBytes = 2 ** 20;
+/** The approximate size of the part of the pcap file that one response carries. */
+const filePartBytes = 2 ** 20;
 /** Messages need their own limit, because one packet can contain many. */
 const maxMessagesPerService = 400_000;
 
 /**
- * Holds a running or finished packet capture in memory, as a pcap file and as decoded rows and protocol messages.
- * Windows fetch only the rows that they show.
+ * Holds a running or finished packet capture in memory: as a pcap file, as decoded rows, and as protocol messages. The
+ * user interface fetches only the rows that it shows.
  */
 export class CaptureStore {
   readonly id = randomUUID();
@@ -31,28 +31,28 @@ export class CaptureStore {
   readonly #fileChunks: Buffer[] = [buildPcapHeader()];
   readonly #rows: PacketRow[] = [];
   /** The protocol messages by service name, oldest first. */
-  readonly #messages = new Map<string, CapturedMessage[]>();
+  readonly #messagesByService = new Map<string, CapturedMessage[]>();
   readonly #decoder: PacketDecoder;
   #end: CaptureEnd | null = null;
   #revision = 0;
 
-  /** @param about `notes` is a list that grows while the capture runs */
+  /** @param description its `notes` grow while the capture runs */
   constructor(
     private readonly capture: Capture,
     private readonly about: { readonly request: CaptureRequest; readonly notes: readonly string[] },
     private readonly onChange: () => void,
   ) {
     this.#decoder = new PacketDecoder(capture.facts);
-    this.ended = this.#read()
+    this.ended = this.#readUntilEnd()
       .catch((thrown: unknown): CaptureEnd => ({ reason: 'failed', text: toWireError(thrown).message, dropped: null }))
       .then((end) => {
         this.#end = end;
-        this.#changed();
+        this.#notifyChange();
       });
   }
 
   /** Stores and decodes the packets until the capture ends, and returns why it ended. */
-  async #read(): Promise<CaptureEnd> {
+  async #readUntilEnd(): Promise<CaptureEnd> {
     for await (const batch of this.capture.batches()) {
       this.#fileChunks.push(buildPcapRecords(batch));
       for (const packet of batch) {
@@ -60,27 +60,28 @@ export class CaptureStore {
         this.#rows.push(row);
         for (const message of messages) this.#addMessage(message);
       }
-      this.#changed();
+      this.#notifyChange();
     }
     return this.capture.stop();
   }
 
   #addMessage(message: CapturedMessage): void {
     const { service, micros } = message.origin;
-    const serviceMessages = this.#messages.get(service) ?? [];
-    this.#messages.set(service, serviceMessages);
+    const serviceMessages = this.#messagesByService.get(service) ?? [];
+    this.#messagesByService.set(service, serviceMessages);
     if (serviceMessages.length >= maxMessagesPerService) return;
-    // Insert in order of time, because a message that waited behind a gap in the TCP stream is older than the last one.
+    // Insert in order of time: a message that had to wait for a missing TCP segment can be older than the last one.
     const previousIndex = serviceMessages.findLastIndex(({ origin }) => origin.micros <= micros);
     serviceMessages.splice(previousIndex + 1, 0, message);
   }
 
-  #changed(): void {
+  #notifyChange(): void {
     this.#revision++;
     this.onChange();
   }
 
   get view(): CaptureView {
+    const serviceNames = this.capture.facts.ports.map(({ name }) => name);
     return {
       id: this.id,
       request: this.about.request,
@@ -90,34 +91,34 @@ export class CaptureStore {
       firstMicros: this.#rows[0]?.micros ?? null,
       notes: [...this.about.notes],
       conversations: this.#decoder.conversations,
-      decoded: this.capture.facts.ports.map(({ name }) => name).filter((name) => this.#messages.has(name)),
+      decoded: serviceNames.filter((service) => this.#messagesByService.has(service)),
       revision: this.#revision,
     };
   }
 
-  /** Returns up to `count` rows of the packet list. @param from the index of the first */
-  rows(from: number, count: number): readonly PacketRow[] {
-    return this.#rows.slice(from, from + count);
+  /** Returns up to `count` rows of the packet list. */
+  rows(startIndex: number, count: number): readonly PacketRow[] {
+    return this.#rows.slice(startIndex, startIndex + count);
   }
 
   /** Builds the sequence diagram of one service's protocol messages. */
-  sequence(service: string, shown: Parameters<typeof buildSequenceDiagram>[2]): SequenceDiagram {
-    return buildSequenceDiagram(this.#messages.get(service) ?? [], this.capture.cuts, shown);
+  sequence(service: string, options: Parameters<typeof buildSequenceDiagram>[2]): SequenceDiagram {
+    return buildSequenceDiagram(this.#messagesByService.get(service) ?? [], this.capture.cuts, options);
   }
 
   /**
    * Returns the next part of the pcap file, which ends at a packet boundary.
-   * @param from an index into the file's chunks: 0, or `next` of the previous part
+   * @param startIndex 0 for the first part, and then `next` of the previous part
    */
-  file(from: number): PcapChunk {
-    let to = from;
+  file(startIndex: number): PcapChunk {
+    let endIndex = startIndex;
     let sizeBytes = 0;
-    while (to < this.#fileChunks.length && sizeBytes < chunkBytes) {
-      sizeBytes += this.#fileChunks[to]?.length ?? 0;
-      to++;
+    while (endIndex < this.#fileChunks.length && sizeBytes < filePartBytes) {
+      sizeBytes += this.#fileChunks[endIndex]?.length ?? 0;
+      endIndex++;
     }
-    const base64 = Buffer.concat(this.#fileChunks.slice(from, to)).toString('base64');
-    return { base64, next: to < this.#fileChunks.length ? to : null };
+    const base64 = Buffer.concat(this.#fileChunks.slice(startIndex, endIndex)).toString('base64');
+    return { base64, next: endIndex < this.#fileChunks.length ? endIndex : null };
   }
 
   get wholeFile(): Buffer {

@@ -17,12 +17,16 @@ interface StartContext {
 
 /**
  * Opens a walkthrough in the requested lab, or else in the lab where the user left it, or else in a newly deployed one.
- * `confirmed` is the user's consent to the commands of a file that is not shipped with Quorate, and `hostRights` the
- * consent to a lab with privileges over this machine.
- * @throws LabError 'input/*' if the walkthrough has validation errors, is not confirmed, or does not suit the lab
+ * @throws LabError 'input/*' if the walkthrough has validation errors, lacks the user's consent, or does not suit the
+ *   lab
  */
 export async function startWalkthrough(
-  { name, lab, confirmed, hostRights }: CallInput<'walkthrough.start'>,
+  {
+    name,
+    lab: requestedLab,
+    confirmed: areCommandsConfirmed,
+    hostRights: allowsHostRights,
+  }: CallInput<'walkthrough.start'>,
   context: StartContext,
 ): Promise<CallOutput<'walkthrough.start'>> {
   const { deps, sessions } = context;
@@ -32,39 +36,41 @@ export async function startWalkthrough(
     const detail = problems.map(({ line, message }) => `line ${line}: ${message}`).join('\n');
     throw new LabError('input/invalid', 'This walkthrough has mistakes.', { field: 'name', detail });
   }
-  if (!file.shipped && confirmed !== true)
+  if (!file.shipped && areCommandsConfirmed !== true)
     throw new LabError('input/invalid', 'This walkthrough is not part of Quorate.', {
       field: 'confirmed',
       fix: 'Look at the commands that it runs, then confirm.',
     });
-  // Choose the lab. The lab of the stored progress may be any of the labs that the walkthrough uses.
-  // Any other lab must suit the first step (`needs`).
+  // A walkthrough can replace its lab between steps. The lab of the stored progress may therefore suit any step,
+  // whereas another lab must suit the first.
   const storedProgress = (await deps.progress.all())[name] ?? null;
-  const candidateLab = lab ?? storedProgress?.lab ?? null;
-  const request = candidateLab === null ? null : await deps.findLabRequest(candidateLab);
-  const isPreviousLab = request !== null && candidateLab === storedProgress?.lab && isLabSuitable(walkthrough, request);
-  let unfitReason: string | null = null;
-  if (request === null) unfitReason = 'it does not exist';
-  else if (!isPreviousLab) unfitReason = explainUnsuitableLab(walkthrough.needs, request);
-  if (lab !== undefined && unfitReason !== null)
-    throw new LabError('input/invalid', `${lab} cannot be used for this walkthrough: ${unfitReason}.`, {
+  const candidateLab = requestedLab ?? storedProgress?.lab ?? null;
+  const candidateSpec = candidateLab === null ? null : await deps.findLabRequest(candidateLab);
+  const isResumableLab =
+    candidateSpec !== null && candidateLab === storedProgress?.lab && isLabSuitable(walkthrough, candidateSpec);
+  let unsuitableReason: string | null = null;
+  if (candidateSpec === null) unsuitableReason = 'it does not exist';
+  else if (!isResumableLab) unsuitableReason = explainUnsuitableLab(walkthrough.needs, candidateSpec);
+  const canUseCandidate = unsuitableReason === null;
+  if (requestedLab !== undefined && !canUseCandidate)
+    throw new LabError('input/invalid', `${requestedLab} cannot be used for this walkthrough: ${unsuitableReason}.`, {
       field: 'lab',
     });
-  const requestOfChosenLab = lab === undefined ? null : request;
-  if (hostRights !== true) refuseHostRights(file, requestOfChosenLab);
+  const requestedLabSpec = requestedLab === undefined ? null : candidateSpec;
+  if (allowsHostRights !== true) refuseHostRights(file, requestedLabSpec);
   const { client } = deps;
-  // Null if an existing lab is used.
-  const deployment = unfitReason === null ? null : await client.call('lab.deploy', walkthrough.needs);
+  const deployment = canUseCandidate ? null : await client.call('lab.deploy', walkthrough.needs);
   const targetLab = deployment?.lab ?? candidateLab ?? '';
-  const resumedProgress = deployment === null && storedProgress?.lab === targetLab ? storedProgress : null;
+  const resumedProgress = canUseCandidate && storedProgress?.lab === targetLab ? storedProgress : null;
   const openSession = sessions.get(targetLab);
   // Keep a session that is already open, because a new one would lose its saved values and its work in progress. The
   // exception is an idle session of a user's file. That session is reopened, since the file can have new commands to
   // confirm.
-  if (resumedProgress !== null && openSession?.name === name && (file.shipped || openSession.isWorking))
-    return { lab: targetLab, runId: null };
-  // What the user has consented to: the conditions of all checks, and a mark that stands for the privileges.
-  const consents = [...listConditions(walkthrough), ...(hostRights === true ? [hostRightsMark] : [])];
+  const keepsOpenSession =
+    resumedProgress !== null && openSession?.name === name && (file.shipped || openSession.isWorking);
+  if (keepsOpenSession) return { lab: targetLab, runId: null };
+  // What the user has consented to: the conditions of all checks, and possibly privileges over this machine.
+  const consents = [...listConditions(walkthrough), ...(allowsHostRights === true ? [hostRightsMark] : [])];
   const session = sessions.open(name, targetLab, file, resumedProgress, consents);
   if (session === null) throw new LabError('internal', 'The walkthrough could not be opened.');
   if (resumedProgress === null) {
@@ -89,8 +95,10 @@ async function prepareFirstStep(
     });
   } catch {
     // The session shows the error itself. If the failed deployment removed the lab, close the session.
-    const request = await deps.findLabRequest(session.lab).catch(() => undefined);
-    const isLabKnownToBeGone = request === null;
+    const isLabKnownToBeGone = await deps.findLabRequest(session.lab).then(
+      (request) => request === null,
+      () => false,
+    );
     if (isLabKnownToBeGone) sessions.close(session.lab);
   }
 }

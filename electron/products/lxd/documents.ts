@@ -14,7 +14,7 @@ import { preseedPlaceholders, usesPlaceholder, type PreseedPlaceholder } from '.
 import { readLxdSettings, type LxdSettings } from './settings.ts';
 
 /** The notes for placeholders that stay in a node's preseed because their values are not stored. */
-const explanations: Partial<Record<PreseedPlaceholder, (node: string) => string>> = {
+const notesByPlaceholder: Partial<Record<PreseedPlaceholder, (node: string) => string>> = {
   TOKEN: (node) => `\`$TOKEN\`: created for ${node} by \`cluster add\`. It worked only once and is not stored.`,
   PASSWORD: () => '`$PASSWORD`: generated during the deploy. The cluster stores only its hash.',
   CERTIFICATE: () =>
@@ -23,39 +23,43 @@ const explanations: Partial<Record<PreseedPlaceholder, (node: string) => string>
 };
 
 /**
- * Returns the preseeds (the YAML inputs of `lxd init --preseed`) of an LXD or Incus lab as documents for the user.
- * These are the two templates that deploy the same lab again, and the preseed that each node received, with
- * placeholders such as `$NODE` filled in. The preseeds are not stored, but rebuilt with the functions that the plans
- * use. Returns none if the nodes do not form a cluster, because no preseeds were used then.
+ * Returns the preseeds of an LXD or Incus lab as documents for the user:
+ * - the two templates, with placeholders such as `$NODE`
+ * - the preseed that each node received, with those placeholders filled in
+ *
+ * The preseeds are not stored, so they are rebuilt in the same way as during the deploy. A lab that is not formed has
+ * none.
  */
 export function buildPreseedDocuments(
   dialect: LxdDialect,
   { request, subnets, found }: Pick<LabContext, 'request' | 'subnets' | 'found'>,
 ): readonly LabDocument[] {
   const settings = readLxdSettings(dialect, request);
-  if (!settings.form) return [];
-  const first = getNodeAddresses('node-1', subnets);
-  const bootstrap = formatWithPlaceholders(fillBootstrapPreseed(settings, first), first.node);
-  const joinedNodes = found.nodes.filter(({ node }) => node !== first.node);
+  const { form: isFormed } = settings;
+  if (!isFormed) return [];
+  const bootstrapNode = getNodeAddresses('node-1', subnets);
+  const bootstrapText = formatWithPlaceholders(fillBootstrapPreseed(settings, bootstrapNode), bootstrapNode.node);
+  const joinedNodes = found.nodes.filter(({ node }) => node !== bootstrapNode.node);
   return [
-    templateDocument('bootstrap.yaml', 'bootstrapPreseed', settings.bootstrap),
-    templateDocument('join.yaml', 'joinPreseed', settings.join),
-    nodeDocument('bootstrap', first.node, bootstrap),
+    buildTemplateDocument('bootstrap.yaml', 'bootstrapPreseed', settings.bootstrap),
+    buildTemplateDocument('join.yaml', 'joinPreseed', settings.join),
+    buildNodeDocument('bootstrap', bootstrapNode.node, bootstrapText),
     ...joinedNodes.map(({ node, labels }) => {
-      // Whether the node was added after the deploy. The member that such a node contacted is not known.
+      // The member that a node contacted to join is only known for the nodes of the deploy.
       const wasAddedLater =
         labels[labelKeys.added] !== undefined || getNodeAddresses(node, subnets).number > request.nodes;
-      const filled = fillJoinPreseed(
+      const contactedMember = wasAddedLater ? null : bootstrapNode;
+      const joinPreseed = fillJoinPreseed(
         getJoinTemplate(settings, wasAddedLater),
         getNodeAddresses(node, subnets),
-        wasAddedLater ? null : first,
+        contactedMember,
       );
-      const usesPeerAddress = !wasAddedLater && usesPlaceholder(settings.join, 'BOOTSTRAP_ADDRESS');
-      return nodeDocument(
+      const namesContactedMember = !wasAddedLater && usesPlaceholder(settings.join, 'BOOTSTRAP_ADDRESS');
+      return buildNodeDocument(
         'join',
         node,
-        formatWithPlaceholders(filled, node),
-        usesPeerAddress ? [describeContactedMember(first.node)] : [],
+        formatWithPlaceholders(joinPreseed, node),
+        namesContactedMember ? [describeContactedMember(bootstrapNode.node)] : [],
       );
     }),
   ];
@@ -65,30 +69,30 @@ const getJoinTemplate = (settings: LxdSettings, wasAddedLater: boolean) =>
   wasAddedLater ? getJoinTemplateForAddedNode(settings) : settings.join;
 
 /**
- * Returns the note on which member a node contacted. If a deployment was finished after a crash, the node contacted the
- * leader of that time, which is not stored.
+ * Returns the note on which member a node contacted to join. If an interrupted deploy was finished later, that was the
+ * leader of the time, which is not stored.
  */
 const describeContactedMember = (node: string) =>
   `It contacted ${node}, as in every deploy, or another member if the lab was finished later.`;
 
-function templateDocument(name: string, setting: string, text: string): LabDocument {
+function buildTemplateDocument(name: string, settingKey: string, text: string): LabDocument {
   const usedPlaceholders = preseedPlaceholders
     .filter((placeholder) => usesPlaceholder(text, placeholder))
     .map((placeholder) => `\`$${placeholder}\``);
   const note = usedPlaceholders.length === 0 ? '' : `Filled in on each node: ${usedPlaceholders.join(', ')}.`;
-  return { name, node: null, text: ensureTrailingNewline(text), note, setting };
+  return { name, node: null, text: ensureTrailingNewline(text), note, setting: settingKey };
 }
 
 /** Builds the document with the preseed that one node received, with a note on each placeholder that is left in it. */
-function nodeDocument(
-  verb: 'bootstrap' | 'join',
+function buildNodeDocument(
+  preseedKind: 'bootstrap' | 'join',
   node: string,
   text: string,
   notes: readonly string[] = [],
 ): LabDocument {
   const placeholderNotes = preseedPlaceholders
     .filter((placeholder) => usesPlaceholder(text, placeholder))
-    .map((placeholder) => explanations[placeholder]?.(node) ?? '');
+    .map((placeholder) => notesByPlaceholder[placeholder]?.(node) ?? '');
   const note = [...placeholderNotes, ...notes].filter((sentence) => sentence !== '').join(' ');
-  return { name: `${verb}-${node}.yaml`, node, text: ensureTrailingNewline(text), note };
+  return { name: `${preseedKind}-${node}.yaml`, node, text: ensureTrailingNewline(text), note };
 }

@@ -31,10 +31,12 @@ export const requirePrimaryNode = (database: DatabaseView): string => requireSin
  * as a primary, unless it has `standby.signal` or is a base backup that has not run yet.
  */
 export const listDatabasesStartingAsPrimary: NonNullable<Recipe['startsActive']> = async (readFile) => {
-  const [version, ...standbyFiles] = await Promise.all(
+  const [versionFile, ...standbyFiles] = await Promise.all(
     ['PG_VERSION', 'standby.signal', 'backup_label'].map((name) => readFile(`${postgresDataFolder}/${name}`)),
   );
-  return version !== null && standbyFiles.every((content) => content === null) ? ['postgres'] : [];
+  const hasData = versionFile !== null;
+  const hasStandbyFile = standbyFiles.some((content) => content !== null);
+  return hasData && !hasStandbyFile ? ['postgres'] : [];
 };
 
 /** Returns the name and addresses of a node in a PostgreSQL lab. */
@@ -49,5 +51,5 @@ export const getPostgresHost = (lab: Pick<LabContext, 'subnets'>, node: string):
 
 /** Returns the names of the roles or databases that the server has. */
 export function listServerObjectNames(view: LabView | null, kind: 'role' | 'database'): readonly string[] {
-  return (view?.entities?.entities ?? []).filter((one) => one.kind === kind).map(({ name }) => name);
+  return (view?.entities?.entities ?? []).filter((entity) => entity.kind === kind).map(({ name }) => name);
 }

@@ -2,9 +2,12 @@ import type { ActionInfo } from '../../../shared/model/recipe.ts';
 import type { Setting } from '../../../shared/model/request.ts';
 import type { LabState } from '../lab-state.svelte.ts';
 
-/** Fetches the warning that the action dialog shows for its current node and settings. */
+/**
+ * Fetches the caution that the action dialog shows: a risk of running the action on the chosen node with the chosen
+ * settings.
+ */
 export class ActionCautionState {
-  /** The warning, or null if there is none or it has not arrived yet. */
+  /** The caution, or null if there is none or it has not arrived yet. */
   text = $state<string | null>(null);
 
   constructor(
@@ -13,21 +16,22 @@ export class ActionCautionState {
   ) {}
 
   /**
-   * Requests the warning, and returns a function that aborts the request. Call it in an `$effect`.
+   * Requests the caution, and returns a function that aborts the request. Call it in an `$effect`.
    * @param node null unless a single node is chosen
    */
   follow(node: string | null, settings: Readonly<Record<string, Setting>>): () => void {
     const { client, name: lab } = this.lab;
-    const aborter = new AbortController();
+    const controller = new AbortController();
     this.text = null;
-    if (this.action.warns === true && node !== null)
-      client.call('action.caution', { lab, action: this.action.id, node, settings }, aborter.signal).then(
+    const canHaveCaution = this.action.warns === true;
+    if (canHaveCaution && node !== null)
+      client.call('action.caution', { lab, action: this.action.id, node, settings }, controller.signal).then(
         ({ caution }) => {
-          if (!aborter.signal.aborted) this.text = caution;
+          if (!controller.signal.aborted) this.text = caution;
         },
         // Ignore a refusal: starting the action returns the same error, which the dialog shows at its field.
         () => undefined,
       );
-    return () => aborter.abort();
+    return () => controller.abort();
   }
 }

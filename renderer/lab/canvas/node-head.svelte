@@ -11,19 +11,19 @@
   import type { FaultTag } from './faults/tags.ts';
 
   /**
-   * The top line of a node's card on the canvas: a state icon, the name, tags, and either what happened to the node or
-   * its address.
+   * The top line of a node's card on the canvas: a state icon, the name, tags, and either what happened to the node
+   * (`card.incident`) or its address.
    */
   interface Props {
     card: NodeCardModel;
     /** The node's side of a partition, and the number of its faulty links. */
     tag: FaultTag;
-    /** The number that the incident card gives this node's fault, or null if it has none. */
-    fault: number | null;
-    /** Whether there is room for the whole address and for times. */
-    whole: boolean;
+    /** The number of this node's fault in the list of the lab's faults, or null if it has none. */
+    faultNumber: number | null;
+    /** Whether the card is full-size. A small card has no room for times or the whole address. */
+    isFullSize: boolean;
   }
-  let { card, tag, fault, whole }: Props = $props();
+  let { card, tag, faultNumber, isFullSize }: Props = $props();
 
   const lab = getLab();
   // Read the clock only if there is a time to show, so that a healthy card is not redrawn every second.
@@ -33,16 +33,23 @@
     // For the first ten seconds, use the clock that ticks in tenths of a second.
     const now = Date.now() - incident.since < 10_000 ? lab.nowFine : lab.now;
     const elapsedMs = now - incident.since;
-    return incident.mode === 'for'
-      ? `${incident.words} for ${formatRoughDuration(elapsedMs)}`
-      : `${incident.words} ${formatObservationAge(incident.since, now)}`;
+    const { words: label } = incident;
+    // E.g. `silent for 5 s`, as opposed to `killed 5 s ago`.
+    const isOngoingState = incident.mode === 'for';
+    return isOngoingState
+      ? `${label} for ${formatRoughDuration(elapsedMs)}`
+      : `${label} ${formatObservationAge(incident.since, now)}`;
   });
   /** Shortens `172.28.31.11` to `.11`. */
   const getLastOctet = (address: string): string => address.replace(/^.*(?=\.)/, '');
+  const isDown = $derived(card.state === 'dead' || card.state === 'stopped' || card.state === 'paused');
+  // A small card has room for either the failure domain or the incident, and the incident matters more.
+  const showsFailureDomain = $derived(card.domain !== '' && (isFullSize || card.incident === null));
+  const isIncidentSevere = $derived(card.state === 'dead' || card.state === 'running');
 </script>
 
-<header class:whole>
-  {#if fault !== null}<FaultNumber number={fault} />
+<header class:whole={isFullSize}>
+  {#if faultNumber !== null}<FaultNumber number={faultNumber} />
   {:else if card.state === 'dead'}<Mark kind="danger" size={14} />
   {:else if card.state === 'stopped'}<Mark kind="stopped" size={14} />
   {:else if card.state === 'paused'}<Glyph kind="frozen" size={14} />
@@ -50,29 +57,25 @@
   {:else if card.state === 'silent' || card.state === 'unknown'}<Glyph kind="unknown" size={14} />
   {:else if card.state === 'waiting'}<Glyph kind="joining" size={14} />
   {/if}
-  <b class="cut" class:off={card.state === 'dead' || card.state === 'stopped' || card.state === 'paused'}>
+  <b class="cut" class:off={isDown}>
     {card.name}
   </b>
-  <NodeTag {tag} {whole} />
-  <!-- A small card has room for either the failure domain or the incident, and the incident matters more. -->
-  {#if card.domain !== '' && (whole || card.incident === null)}<span
-      class="domain cut"
-      title="{failureDomainLabel} {card.domain}"
-    >
+  <NodeTag {tag} whole={isFullSize} />
+  {#if showsFailureDomain}<span class="domain cut" title="{failureDomainLabel} {card.domain}">
       {card.domain}
     </span>{/if}
   {#each card.virtualAddresses as { name, address } (name)}
     <span class="floating cut" title="{name} {address}">
-      {name}{#if whole}&nbsp;<code>{address}</code>{/if}
+      {name}{#if isFullSize}&nbsp;<code>{address}</code>{/if}
     </span>
   {/each}
-  {#if card.incident !== null && (whole || card.state !== 'waiting')}<span
+  {#if card.incident !== null && (isFullSize || card.state !== 'waiting')}<span
       class="incident cut"
-      class:cause={card.state === 'dead' || card.state === 'running'}
+      class:cause={isIncidentSevere}
     >
-      {whole ? incidentText : card.incident.words}
+      {isFullSize ? incidentText : card.incident.words}
     </span>
-  {:else if whole}<code class="cut">{card.address}</code>
+  {:else if isFullSize}<code class="cut">{card.address}</code>
   {:else}<code>{getLastOctet(card.address)}</code>{/if}
 </header>
 

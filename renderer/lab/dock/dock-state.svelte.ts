@@ -25,23 +25,24 @@ import { dockWords } from './words.ts';
 
 /**
  * The state of a lab's dock, the panel at the bottom of the screen: its tabs, its shell sessions, and whether typing is
- * broadcast to all shells. A shell is a terminal on a node, identified by a random key. The field `shell` is something
- * else: the app's object for dialogs and the theme.
+ * broadcast to all shells. A shell is a terminal on a node, identified by a random key, which is also the id of its
+ * tab.
+ *
+ * The dock shows the tab `left`, and while it is split, also the tab `right`.
  */
 export class DockState {
-  #tabs = $state.raw<DockTabs>(defaultDockTabs);
+  #storedTabs = $state.raw<DockTabs>(defaultDockTabs);
   #isBroadcasting = $state(false);
   /** The key of the shell whose search bar is open, or null. */
   searchedShellKey = $state<string | null>(null);
-  /** The stored tabs (`#tabs`), plus the optional ones that the lab has now. `left` and `right` are the shown tabs. */
+  /** The stored tabs, plus those for a packet trace and a capture if the lab has them now. */
   readonly tabs: DockTabs;
   readonly sessions = new SvelteMap<string, ShellSession>();
   private readonly client: BackendClient;
-  /** The name of the lab. */
   private readonly lab: string;
 
   constructor(
-    private readonly shell: Shell,
+    private readonly app: Shell,
     private readonly screen: Pick<LabState, 'client' | 'name' | 'recipe' | 'sizes' | 'isDockMaximised'>,
     captures: Pick<CaptureState, 'capture'>,
     private readonly storage: Storage,
@@ -51,11 +52,11 @@ export class DockState {
     const { client, name } = screen;
     const hasTrace = $derived(screen.recipe?.hasNetwork === true);
     const hasCapture = $derived(captures.capture !== null);
-    this.tabs = $derived(applyOptionalTabs(this.#tabs, { trace: hasTrace, capture: hasCapture }));
+    this.tabs = $derived(applyOptionalTabs(this.#storedTabs, { trace: hasTrace, capture: hasCapture }));
     this.client = client;
     this.lab = name;
-    this.#tabs = readStored(storage, name, 'dock', tabsSchema) ?? defaultDockTabs;
-    for (const { key, node } of this.#tabs.shells) this.#createSession(key, node);
+    this.#storedTabs = readStored(storage, name, 'dock', tabsSchema) ?? defaultDockTabs;
+    for (const { key, node } of this.#storedTabs.shells) this.#createSession(key, node);
   }
 
   get isBroadcasting(): boolean {
@@ -65,12 +66,13 @@ export class DockState {
   /** Whether the dock needs little height, because it shows only its tab bar or the flight recorder. */
   get isCompact(): boolean {
     const { left, right } = this.tabs;
-    const isRecorder = left === 'recorder' && right === null && !this.#isBroadcasting;
-    return !this.screen.sizes.dockShown || (isRecorder && !this.screen.isDockMaximised);
+    const showsOnlyRecorder = left === 'recorder' && right === null && !this.#isBroadcasting;
+    const isCollapsed = !this.screen.sizes.dockShown;
+    return isCollapsed || (showsOnlyRecorder && !this.screen.isDockMaximised);
   }
 
   #storeTabs(tabs: DockTabs): void {
-    this.#tabs = tabs;
+    this.#storedTabs = tabs;
     writeStored(this.storage, this.lab, 'dock', tabs);
   }
 
@@ -81,8 +83,8 @@ export class DockState {
       node,
       key,
       {
-        onTyped: (from, data) => this.#forwardInput(from, data),
-        onLink: (uri) => void openLink(this.shell, uri),
+        onTyped: (sourceSession, data) => this.#forwardInput(sourceSession, data),
+        onLink: (uri) => void openLink(this.app, uri),
         onKey: this.onKey,
       },
       { ...this.options.chosen, theme: this.#buildTheme() },
@@ -92,7 +94,7 @@ export class DockState {
   }
 
   #buildTheme() {
-    return buildTerminalTheme(this.shell.theme.shown, getComputedStyle(document.documentElement));
+    return buildTerminalTheme(this.app.theme.shown, getComputedStyle(document.documentElement));
   }
 
   /** Applies the page's theme to all terminals. Call it when the theme has changed. */
@@ -107,17 +109,17 @@ export class DockState {
     for (const session of this.sessions.values()) session.terminal.options[option] = this.options.chosen[option];
   }
 
-  #forwardInput(from: ShellSession, data: string): void {
-    const targets = this.#isBroadcasting ? this.sessions.values() : [from];
+  #forwardInput(sourceSession: ShellSession, data: string): void {
+    const targets = this.#isBroadcasting ? this.sessions.values() : [sourceSession];
     for (const session of targets) session.write(data);
   }
 
   /**
    * Shows and focuses the first shell on a node, or a new one if there is none.
-   * @param except the keys of shells that must not be reused
+   * @param excludedKeys the shells that must not be reused
    */
-  openShell(node: string, except: readonly string[] = []): ShellSession {
-    const existing = this.#tabs.shells.find((shell) => shell.node === node && !except.includes(shell.key));
+  openShell(node: string, excludedKeys: readonly string[] = []): ShellSession {
+    const existing = this.#storedTabs.shells.find((shell) => shell.node === node && !excludedKeys.includes(shell.key));
     if (existing === undefined) return this.newShell(node);
     this.show(existing.key);
     const session = this.sessions.get(existing.key) ?? this.#createSession(existing.key, node);
@@ -129,42 +131,44 @@ export class DockState {
   newShell(node: string): ShellSession {
     const key = crypto.randomUUID();
     const session = this.#createSession(key, node);
-    this.#storeTabs(addShell(this.#tabs, key, node));
+    this.#storeTabs(addShell(this.#storedTabs, key, node));
     return session;
   }
 
   #addShellInBackground(node: string): void {
     const key = crypto.randomUUID();
     this.#createSession(key, node);
-    this.#storeTabs(addShell(this.#tabs, key, node, true));
+    const inBackground = true;
+    this.#storeTabs(addShell(this.#storedTabs, key, node, inBackground));
   }
 
   show(id: string): void {
     // Showing another kind of tab hides the terminals, so stop broadcasting to them.
-    if (!this.sessions.has(id)) this.#isBroadcasting = false;
-    this.#storeTabs(showTab(this.#tabs, id));
+    const isShellTab = this.sessions.has(id);
+    if (!isShellTab) this.#isBroadcasting = false;
+    this.#storeTabs(showTab(this.#storedTabs, id));
   }
-  /** Shows the n-th tab, counted from 1. Returns its id. */
-  showNth(n: number): string | null {
-    const id = listTabIds(this.tabs)[n - 1] ?? null;
+  /** Shows the tab at a position, counted from 1. Returns its id, or null if there is no such tab. */
+  showNth(position: number): string | null {
+    const id = listTabIds(this.tabs)[position - 1] ?? null;
     if (id !== null) this.show(id);
     return id;
   }
   /**
-   * Splits or unsplits the dock. If there is only one shell, a second one is opened beside it, on the next node.
-   * @param nodes the running nodes
+   * Splits or unsplits the dock. If it shows its only shell, a second one is opened beside it, on the next running
+   * node.
    */
-  split(nodes: readonly string[]): void {
-    const [firstShell, ...otherShells] = this.#tabs.shells;
-    // `left` and `right` are the ids of the tabs in the dock's two halves, and `right` is null while it is not split.
-    if (this.#tabs.right === null && firstShell?.key === this.#tabs.left && otherShells.length === 0) {
-      const nextNode = nodes[(nodes.indexOf(firstShell.node) + 1) % nodes.length];
+  split(runningNodes: readonly string[]): void {
+    const [firstShell, ...otherShells] = this.#storedTabs.shells;
+    const isSplit = this.#storedTabs.right !== null;
+    if (!isSplit && firstShell?.key === this.#storedTabs.left && otherShells.length === 0) {
+      const nextNode = runningNodes[(runningNodes.indexOf(firstShell.node) + 1) % runningNodes.length];
       this.#addShellInBackground(nextNode ?? firstShell.node);
     }
-    this.#storeTabs(toggleSplit(this.#tabs));
+    this.#storeTabs(toggleSplit(this.#storedTabs));
   }
-  move(key: string, by: -1 | 1): void {
-    this.#storeTabs(moveShell(this.#tabs, key, by));
+  move(key: string, direction: -1 | 1): void {
+    this.#storeTabs(moveShell(this.#storedTabs, key, direction));
   }
 
   /** Closes a shell, after confirmation if a command is running in it. */
@@ -177,20 +181,20 @@ export class DockState {
       const { busy, command } = await this.client
         .call('terminal.busy', { terminalId })
         .catch(() => ({ busy: false, command: '' }));
-      const agreed =
-        !busy ||
-        (await this.shell.questions.ask({
+      if (busy) {
+        const isConfirmed = await this.app.questions.ask({
           title: words.title(session.node),
           lead: words.lead,
           facts: [[words.command, command]],
           cancelTitle: dockWords.cancel,
           confirmTitle: words.go,
           danger: true,
-        }));
-      if (!agreed) return;
+        });
+        if (!isConfirmed) return;
+      }
       void this.client.call('terminal.close', { terminalId }).catch(() => undefined);
     }
-    this.#storeTabs(closeShell(this.#tabs, key));
+    this.#storeTabs(closeShell(this.#storedTabs, key));
     this.sessions.delete(key);
     session?.dispose();
     if (this.sessions.size === 0) this.#isBroadcasting = false;
@@ -199,14 +203,14 @@ export class DockState {
   /**
    * Starts or stops broadcasting typed input to all terminals. Starting opens a shell on each of `nodes` that has none.
    */
-  toggleBroadcast(nodes: readonly string[]): void {
+  toggleBroadcast(runningNodes: readonly string[]): void {
     this.#isBroadcasting = !this.#isBroadcasting;
     if (!this.#isBroadcasting) return;
-    for (const node of nodes)
-      if (!this.#tabs.shells.some((shell) => shell.node === node)) this.#addShellInBackground(node);
-    this.#storeTabs(sortShells(this.#tabs));
+    for (const node of runningNodes)
+      if (!this.#storedTabs.shells.some((shell) => shell.node === node)) this.#addShellInBackground(node);
+    this.#storeTabs(sortShells(this.#storedTabs));
     // Focus a shell, so that the next keys do not trigger the lab's shortcuts.
-    const { left, shells } = this.#tabs;
+    const { left, shells } = this.#storedTabs;
     const key = this.sessions.has(left) ? left : shells[0]?.key;
     if (key === undefined) return;
     this.show(key);

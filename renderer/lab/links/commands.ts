@@ -3,11 +3,11 @@ import type { CallInput } from '../../../shared/rpc/rpc.ts';
 import { formatShellLine } from '../../../shared/text/shell-line.ts';
 import { expandLinkDirections, type LinkFaultRequest, type LinkFaultScope } from './link-form.ts';
 
-const durationField = ({ seconds }: Pick<LinkFaultScope, 'seconds'>) => (seconds === null ? {} : { seconds });
+const buildDurationField = ({ seconds }: Pick<LinkFaultScope, 'seconds'>) => (seconds === null ? {} : { seconds });
 
 /** Builds the input of the RPC call that sets or repairs a link's fault. */
 export function buildLinkCallInput(lab: string, request: LinkFaultRequest): CallInput<'links.set'> {
-  return { lab, links: [...expandLinkDirections(request)], ...durationField(request) };
+  return { lab, links: [...expandLinkDirections(request)], ...buildDurationField(request) };
 }
 
 /** Builds the input of the RPC call that creates a partition. */
@@ -16,7 +16,8 @@ export function buildPartitionCallInput(
   partition: Partition,
   scope: LinkFaultScope,
 ): CallInput<'links.partition'> {
-  return { lab, partition, ...(scope.network === '' ? {} : { network: scope.network }), ...durationField(scope) };
+  const namesNetwork = scope.network !== '';
+  return { lab, partition, ...(namesNetwork ? { network: scope.network } : {}), ...buildDurationField(scope) };
 }
 
 /** Formats a command-line option with its value. Returns nothing if the value is missing, empty or 0. */
@@ -25,11 +26,12 @@ const formatOption = (name: string, value: number | string | null | undefined, u
 
 /** Formats the `quorate link` command that sets or repairs a link's fault. */
 export function formatLinkCommand(lab: string, { link, isBothWays, seconds }: LinkFaultRequest): string {
+  const isCut = link.loss === 100;
   return formatShellLine([
     ...['quorate', 'link', lab, link.from, link.to],
     ...formatOption('delay', link.delayMs),
     ...formatOption('jitter', link.jitterMs),
-    ...(link.loss === 100 ? ['--cut'] : formatOption('loss', link.loss)),
+    ...(isCut ? ['--cut'] : formatOption('loss', link.loss)),
     ...formatOption('rate', link.rateKbit, 'kbit'),
     ...formatOption('port', link.port),
     ...(isBothWays ? [] : ['--one-way']),
@@ -44,7 +46,8 @@ export function formatPartitionCommand(
   partition: Partition,
   { network, seconds }: LinkFaultScope,
 ): string {
-  // Groups are listed as `a,b c`. Any other shape is an option, e.g. `--isolate leader`. Only a ring names no node.
+  // Groups are written as `a,b c`. Every other shape is an option, followed by its node unless it is a ring, e.g.
+  // `--isolate leader`.
   const shapeArguments =
     partition.shape === 'groups'
       ? partition.groups.map((group) => group.join(','))

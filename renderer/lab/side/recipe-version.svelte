@@ -24,44 +24,49 @@
   const shell = getShell();
   const lab = getLab();
   const words = labWords.made.recipe;
-  const { hash, origin, folder, test } = $derived(version);
+  const { hash, origin, folder, test: lastTest } = $derived(version);
   const isUsersOwn = $derived(origin !== 'shipped');
   /** The note that the folder has changed since the deploy, or undefined if it has not. */
   const changeNote = $derived(lab.recipeNotes.changed);
+  const hasFolderChanged = $derived(changeNote !== undefined);
+  const hasOwnRecipeFailed = $derived(isUsersOwn && lastTest?.passed === false);
+  const needsAttention = $derived(hasFolderChanged || hasOwnRecipeFailed);
+  /**
+   * The test needs the unchanged folder. A recipe with the origin `lab` is only known from the lab, and has no folder.
+   */
+  const canTestThisVersion = $derived(!hasFolderChanged && origin !== 'lab');
   const facts = $derived<readonly Fact[]>([
     { name: pageWords.recipe.version, value: shortHash(hash) },
     ...(folder === undefined ? [] : [{ name: pageWords.recipe.folder, value: folder }]),
-    ...(test === undefined
+    ...(lastTest === undefined
       ? []
       : [
           {
             name: words.test,
             value: words.result(
-              pageWords.recipe.test(test),
-              test.cases,
-              formatTimeWithDay(test.endedAt, lab.presentTime),
+              pageWords.recipe.test(lastTest),
+              lastTest.cases,
+              formatTimeWithDay(lastTest.endedAt, lab.presentTime),
             ),
             plain: true,
           },
         ]),
-    ...(test?.failed.length ? [{ name: words.failed, value: test.failed.join('; '), plain: true }] : []),
-    ...(test?.warnings.length ? [{ name: words.warnings, value: test.warnings.join(' '), plain: true }] : []),
+    ...(lastTest?.failed.length ? [{ name: words.failed, value: lastTest.failed.join('; '), plain: true }] : []),
+    ...(lastTest?.warnings.length ? [{ name: words.warnings, value: lastTest.warnings.join(' '), plain: true }] : []),
   ]);
 </script>
 
-<!-- The section starts unfolded if the folder has changed, or if the user's own recipe has failed its test. -->
 <Section
   title={words.title}
-  note={changeNote === undefined ? shortHash(hash) : words.changed}
-  startsCollapsed={changeNote === undefined && !(isUsersOwn && test?.passed === false)}
+  note={hasFolderChanged ? words.changed : shortHash(hash)}
+  startsCollapsed={!needsAttention}
 >
   <div class="parts">
     {#if changeNote !== undefined}<p class="t12"><RichText text={changeNote} /></p>{/if}
     <Facts {facts} />
-    {#if isUsersOwn && test?.passed !== true}
-      <p class="sub t12">{test === undefined ? words.untested : words.doubtful}</p>
-      <!-- Do not suggest the test after the folder has changed, because it would test a different version. -->
-      {#if changeNote === undefined && origin !== 'lab'}
+    {#if isUsersOwn && lastTest?.passed !== true}
+      <p class="sub t12">{lastTest === undefined ? words.untested : words.doubtful}</p>
+      {#if canTestThisVersion}
         <TypedCommand lines={[formatShellLine(['quorate', 'recipe', 'test', folder ?? lab.recipe?.kind ?? ''])]} />
       {/if}
     {/if}

@@ -10,28 +10,31 @@
   import TryCommands from './try-commands.svelte';
 
   /**
-   * The side panel for a selected object of the product, such as an instance: its details, its nodes, and a command
-   * that inspects it.
+   * The side panel for a selected entity, i.e. an object of the product such as an instance: its details, its nodes,
+   * and a command that inspects it.
    */
   interface Props {
     entities: EntitiesView;
     entity: EntityView;
-    onTry: (node: string, command: string) => void;
+    onRunCommand: (node: string, command: string) => void;
   }
-  let { entities, entity, onTry }: Props = $props();
+  let { entities, entity, onRunCommand }: Props = $props();
 
   const lab = getLab();
   const words = labWords.entities;
-  const lastKnown = $derived(
+  const isShowingPresent = $derived(lab.past.shownTime === null);
+  /** Says when the entities were last observed. Null while they are current. */
+  const staleNote = $derived(
     entities.answers || entities.observedAt === null ? null : labWords.past.lastKnown(entities.observedAt, null),
   );
+  const isStale = $derived(staleNote !== null);
   const facts = $derived([
     ...(entity.state === null ? [] : [{ name: labWords.side.state, value: entity.state, plain: true }]),
     ...entity.facts.map(({ label, value }) => ({ name: label, value, plain: true })),
   ]);
   /**
-   * The object's nodes. A fault of the node is shown instead of the object's state, because the product may still list
-   * an object on a node that is down.
+   * The entity's nodes. A node's fault is shown instead of the entity's state there, because the product may still list
+   * an entity on a node that is down.
    */
   const nodeRows = $derived(
     entity.on.map(({ node, state }) => {
@@ -40,23 +43,25 @@
       return { key: node, title: node, note: unresponsiveNote ?? incident?.words ?? state ?? '' };
     }),
   );
-  /** The node on which to type the command: a running one, preferably with the object. */
-  const node = $derived(
-    [...entity.on.map((one) => one.node), ...lab.cards.keys()].find((name) => lab.cards.get(name)?.state === 'running'),
+  /** The node on which to type the command: a running one, preferably one that has the entity. */
+  const commandNode = $derived(
+    [...entity.on.map((location) => location.node), ...lab.cards.keys()].find(
+      (name) => lab.cards.get(name)?.state === 'running',
+    ),
   );
 </script>
 
 <PanelHead title={entity.name} note={entity.kind} onClose={() => lab.deselect()} />
-<Section title={words.details} isStale={lastKnown !== null}>
+<Section title={words.details} {isStale}>
   {#snippet note()}
-    {#if lastKnown !== null}{lastKnown}{:else}{entities.source}<Age at={entities.observedAt} dot late={60_000} />{/if}
+    {#if isStale}{staleNote}{:else}{entities.source}<Age at={entities.observedAt} dot late={60_000} />{/if}
   {/snippet}
   <Facts {facts} />
 </Section>
-<Section title={labWords.side.nodes} isStale={lastKnown !== null}>
+<Section title={labWords.side.nodes} {isStale}>
   <Rows rows={nodeRows} onSelect={(name) => lab.selectNode(name)} />
   {#if nodeRows.length === 0}<p class="sub">{words.onNone}</p>{/if}
 </Section>
-{#if entity.command !== undefined && node !== undefined && lab.past.shownTime === null}
-  <TryCommands {node} commands={[entity.command]} {onTry} />
+{#if entity.command !== undefined && commandNode !== undefined && isShowingPresent}
+  <TryCommands node={commandNode} commands={[entity.command]} onTry={onRunCommand} />
 {/if}

@@ -23,7 +23,8 @@
   const links = getLinks();
   const words = labWords.side;
   const [from, to] = $derived(lab.nodes.length === 2 ? lab.nodes : []);
-  const isLive = $derived(lab.past.shownTime === null);
+  const areAllSelected = $derived(lab.nodes.length >= view.nodes.length);
+  const isShowingPresent = $derived(lab.past.shownTime === null);
 </script>
 
 <PanelHead title={words.selected(lab.nodes.length)} closeLabel={words.clear} onClose={() => lab.deselect()}>
@@ -32,11 +33,11 @@
   </ul>
 </PanelHead>
 {#if from !== undefined && to !== undefined}<LinkPanel {from} {to} />{/if}
-{#if isLive}
+{#if isShowingPresent}
   <Section title={words.ifAllLost} note={words.arithmetic}>
     {#each forecastNodeLoss(view, lab.nodes) as sentence (sentence)}<p>{words.sentence(sentence)}</p>
     {:else}<p>{words.noVote}</p>{/each}
-    {#if lab.nodes.length < view.nodes.length}
+    {#if !areAllSelected}
       <div class="actions">
         <Button
           small

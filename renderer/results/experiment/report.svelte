@@ -15,25 +15,27 @@
   interface Props extends ReportProps {
     view: ExperimentView;
   }
-  let { view, earlierResults: before, steps }: Props = $props();
+  let { view, earlierResults, steps }: Props = $props();
 
   const words = resultWords.experiment;
+  /** What the experiment could not repair or remove. These are listed with the findings. */
+  const leftovers = $derived(view.left);
 </script>
 
 <Part title={words.plot.title}><Plot {view} /></Part>
-{@render before()}
+{@render earlierResults()}
 <div>
   <Fold
     title={words.findings}
-    count={listExperimentFindings(view).length + view.left.length}
-    open={view.left.length > 0}
+    count={listExperimentFindings(view).length + leftovers.length}
+    open={leftovers.length > 0}
   >
     <Findings experiment={view} />
   </Fold>
   <Fold title={words.clients} count={view.clients.length}>
     <FigureTable name={words.clients} rows={clientTable(view)} />
-    {#each view.clients as { node, why } (node)}
-      {#if why !== null}<p class="sub t12">{words.lastError(node, why)}</p>{/if}
+    {#each view.clients as { node, why: lastError } (node)}
+      {#if lastError !== null}<p class="sub t12">{words.lastError(node, lastError)}</p>{/if}
     {/each}
   </Fold>
   <Fold title={words.faults} count={view.faults.length}>

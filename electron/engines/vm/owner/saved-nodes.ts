@@ -6,8 +6,8 @@ import type { DockerListEntry } from './list-entry.ts';
 import { OwnerApiError } from './api-error.ts';
 import type { StoredNode } from './stored-node.ts';
 
-const folder = 'saved';
-const getFolder = (tag: string) => `${folder}/${encodeURIComponent(tag)}`;
+const rootFolder = 'saved';
+const getFolder = (tag: string) => `${rootFolder}/${encodeURIComponent(tag)}`;
 
 /** The metadata of a virtual machine's snapshot, stored as `saved.json` in its folder. */
 export interface SavedNode {
@@ -19,7 +19,10 @@ export interface SavedNode {
   readonly node: StoredNode;
 }
 
-/** The names of the parts of a saved node in its folder. */
+/**
+ * The names of the parts of a saved node in its folder: the root disk, the boot kit (kernel and agent), the memory and
+ * the volumes.
+ */
 export const savedFiles = {
   root: 'root',
   kit: 'kit',
@@ -27,16 +30,19 @@ export const savedFiles = {
   volume: (index: number) => `volume${index}`,
 } as const;
 
-/** Stores the snapshots of virtual machines that `POST /commit` creates. The Docker API lists them as images. */
+/**
+ * Stores the snapshots of virtual machines. The owner process presents them as images in its Docker API, where
+ * `POST /commit` creates one.
+ */
 export class SavedNodes {
   readonly #byTag = new Map<string, SavedNode>();
 
   /** Loads the saved nodes at startup. A folder ending in `.next` is from an interrupted save, and is removed. */
   async open(): Promise<void> {
-    await mkdir(folder, { recursive: true });
-    for (const name of await readdir(folder)) {
-      const saved = await readMachineJson<SavedNode>(`${folder}/${name}/saved.json`);
-      if (saved === null || name.endsWith('.next')) await removeUnfinishedFolder(`${folder}/${name}`);
+    await mkdir(rootFolder, { recursive: true });
+    for (const name of await readdir(rootFolder)) {
+      const saved = await readMachineJson<SavedNode>(`${rootFolder}/${name}/saved.json`);
+      if (saved === null || name.endsWith('.next')) await removeUnfinishedFolder(`${rootFolder}/${name}`);
       else this.#byTag.set(saved.tag, saved);
     }
   }
@@ -45,21 +51,24 @@ export class SavedNodes {
     return this.#byTag.size;
   }
 
-  /** Returns a saved node with its folder, or null. @param tag its tag or its id */
-  find(tag: string): { readonly saved: SavedNode; readonly folder: string } | null {
-    const saved = this.#byTag.get(tag) ?? [...this.#byTag.values()].find(({ id }) => id === tag);
+  /** Returns a saved node with its folder, or null. */
+  find(tagOrId: string): { readonly saved: SavedNode; readonly folder: string } | null {
+    const saved = this.#byTag.get(tagOrId) ?? [...this.#byTag.values()].find(({ id }) => id === tagOrId);
     return saved === undefined ? null : { saved, folder: getFolder(saved.tag) };
   }
 
-  /** Saves a node, and returns the id of the image. @param fill writes the node's disks and memory into a folder */
+  /**
+   * Saves a node, and returns the id of the image.
+   * @param writeFiles writes the node's disks and memory into a folder
+   */
   async save(
     { tag, labels, node }: Pick<SavedNode, 'tag' | 'labels' | 'node'>,
-    fill: (folder: string) => Promise<void>,
+    writeFiles: (folder: string) => Promise<void>,
   ): Promise<string> {
     const temporaryFolder = `${getFolder(tag)}.next`;
     await mkdir(temporaryFolder);
     try {
-      await fill(temporaryFolder);
+      await writeFiles(temporaryFolder);
       const saved: SavedNode = { version: 1, id: `sha256:${randomUUID()}`, tag, labels, node };
       await writeMachineJson(`${temporaryFolder}/saved.json`, saved);
       await rename(temporaryFolder, getFolder(tag));
@@ -75,21 +84,22 @@ export class SavedNodes {
     return [...this.#byTag.values()].map(({ id, tag, labels }) => ({ Id: id, RepoTags: [tag], Labels: labels }));
   }
 
+  /** Returns the response to Docker's image inspect request. */
   get(tag: string): object {
     const { id, labels } = this.#require(tag).saved;
     return { Id: id, RepoTags: [tag], Config: { Labels: labels } };
   }
 
   /**
-   * Returns an image history with one layer, whose size is that of the top disk layers plus the memory. The client
-   * reads a snapshot's size from it.
+   * Returns the response to Docker's image history request, from which Quorate reads a snapshot's size. It has one
+   * entry, whose size is that of the memory plus the topmost layer of each disk.
    */
   async history(tag: string): Promise<readonly object[]> {
     const { folder: savedFolder, saved } = this.#require(tag);
     const disks = [savedFiles.root, ...saved.node.volumes.map((_, index) => savedFiles.volume(index))];
     const sizes = await Promise.all(disks.map((disk) => measureTopLayer(`${savedFolder}/${disk}`)));
-    const memory = await stat(`${savedFolder}/${savedFiles.memory}`).catch(() => null);
-    return [{ Size: sizes.reduce((sum, size) => sum + size, memory?.size ?? 0) }];
+    const memoryFile = await stat(`${savedFolder}/${savedFiles.memory}`).catch(() => null);
+    return [{ Size: sizes.reduce((sum, size) => sum + size, memoryFile?.size ?? 0) }];
   }
 
   async remove(tag: string): Promise<void> {

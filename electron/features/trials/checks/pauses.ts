@@ -44,9 +44,8 @@ export const wasInterrupted = (history: WriteHistory, faultAt: Millis): boolean 
 export function measureDowntimeSeconds(history: WriteHistory, faultAt: Millis, now: Millis): number {
   const spans = splitTimeSpan(listAcknowledgementTimes(history), { from: faultAt, to: now });
   const longestMs = Math.max(...spans.map(({ from, to }) => to - from));
-  return longestMs > getPauseThresholdMs(history) || wasInterrupted(history, faultAt)
-    ? Math.round(longestMs / 100) / 10
-    : 0;
+  const hadDowntime = longestMs > getPauseThresholdMs(history) || wasInterrupted(history, faultAt);
+  return hadDowntime ? Math.round(longestMs / 100) / 10 : 0;
 }
 
 /** The interruption of writes by a fault. */
@@ -55,7 +54,7 @@ export interface WriteGap {
   readonly lastAckBefore: Millis | null;
   /** The time of the first acknowledged write after the gap, or null if there is none. */
   readonly firstAckAfter: Millis | null;
-  /** The milliseconds between `lastAckBefore` and `firstAckAfter`. */
+  /** Null unless both times are known. */
   readonly length: number | null;
 }
 
@@ -70,33 +69,26 @@ export interface WriteGap {
  *   writes can still be acknowledged in between.
  */
 export function findLongestWriteGap(history: WriteHistory, faultAt: Millis): WriteGap {
-  const times = listAcknowledgementTimes(history);
-  const failedOrStalled = ({ result, sentAt, endedAt }: ClientWrite) =>
+  const ackTimes = listAcknowledgementTimes(history);
+  const hasFailedOrStalled = ({ result, sentAt, endedAt }: ClientWrite) =>
     result !== 'acknowledged' || (endedAt ?? 0) - sentAt > history.pace;
-  const failedOrStalledTimes = history.writes.filter(failedOrStalled).map(({ sentAt }) => sentAt);
-  // As in `WriteGap`, `lastAckBefore` is the acknowledgement before a gap, and `firstAckAfter` the one after it.
-  const gaps = times.flatMap((first, index) => {
-    const last = times[index - 1];
-    if (last === undefined || first <= faultAt) return [];
-    return [
-      {
-        last,
-        first,
-        length: first - last,
-        hasFailedOrStalledWrite: failedOrStalledTimes.some((sent) => sent >= last && sent <= first),
-      },
-    ];
+  const failedOrStalledSendTimes = history.writes.filter(hasFailedOrStalled).map(({ sentAt }) => sentAt);
+  const gaps = ackTimes.flatMap((to, index) => {
+    const from = ackTimes[index - 1];
+    if (from === undefined || to <= faultAt) return [];
+    const hasFailedOrStalledWrite = failedOrStalledSendTimes.some((sentAt) => sentAt >= from && sentAt <= to);
+    return [{ from, to, durationMs: to - from, hasFailedOrStalledWrite }];
   });
   const [longestGap] = gaps.toSorted(
-    (a, b) => Number(b.hasFailedOrStalledWrite) - Number(a.hasFailedOrStalledWrite) || b.length - a.length,
+    (a, b) => Number(b.hasFailedOrStalledWrite) - Number(a.hasFailedOrStalledWrite) || b.durationMs - a.durationMs,
   );
-  const lastAcknowledgedAt = times.at(-1) ?? null;
+  const lastAcknowledgedAt = ackTimes.at(-1) ?? null;
   const newestEndedWrite = history.writes.findLast(({ result }) => result !== null);
   const isFailing = newestEndedWrite !== undefined && newestEndedWrite.result !== 'acknowledged';
-  const longestGapMs = longestGap?.length ?? -1;
+  const longestGapMs = longestGap?.durationMs ?? -1;
   const isOngoing =
     isFailing && lastAcknowledgedAt !== null && (newestEndedWrite.endedAt ?? 0) - lastAcknowledgedAt > longestGapMs;
   if (isOngoing || longestGap === undefined)
     return { lastAckBefore: lastAcknowledgedAt, firstAckAfter: null, length: null };
-  return { lastAckBefore: longestGap.last, firstAckAfter: longestGap.first, length: longestGap.length };
+  return { lastAckBefore: longestGap.from, firstAckAfter: longestGap.to, length: longestGap.durationMs };
 }

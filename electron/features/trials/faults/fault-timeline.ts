@@ -4,11 +4,11 @@ import type { Millis } from '../../../../shared/model/observed.ts';
 import type { LabLink, LinksChanged } from '../../../../shared/model/link.ts';
 import type { NodeAction } from '../../../../shared/model/node-action.ts';
 
-/** What is done to a node. `bad` and `wipe` are faults of its disk. */
-type Cause = NodeAction | 'bad' | 'wipe';
+/** What is done to a node. `bad` makes its disk slow, full or failing, and `wipe` erases the disk. */
+type NodeOperation = NodeAction | 'bad' | 'wipe';
 
-/** The faults that each action on a node ends. */
-const faultsEndedBy: Readonly<Partial<Record<Cause, readonly NodeAction[]>>> = {
+/** The faults that each operation on a node ends. */
+const faultsEndedBy: Readonly<Partial<Record<NodeOperation, readonly NodeAction[]>>> = {
   start: ['kill', 'stop', 'pause'],
   restart: ['kill', 'stop'],
   resume: ['pause'],
@@ -26,7 +26,7 @@ export class FaultTimeline {
    * Each span with its `cause`. For a node fault, the cause is what was done to the node. For a link fault, it is the
    * faulty links that were added. For an action of the recipe, it is null.
    */
-  readonly #entries: { readonly span: FaultSpan; readonly cause: Cause | readonly LabLink[] | null }[] = [];
+  readonly #entries: { readonly span: FaultSpan; readonly cause: NodeOperation | readonly LabLink[] | null }[] = [];
 
   /** Returns the recorded spans. @param originAt the time to which their times are relative */
   spans(originAt: Millis): readonly FaultSpan[] {
@@ -40,25 +40,27 @@ export class FaultTimeline {
   }
 
   /**
-   * Records a completed action on a node. It ends the faults that the action undoes, and starts a span if the action is
-   * itself a new fault.
-   * @param from when the action was started
+   * Records a completed operation on a node. It ends the faults that the operation undoes, and starts a span if the
+   * operation is itself a new fault.
    */
-  recordNodeAction(node: string, action: Cause, title: string, from: Millis): void {
+  recordNodeAction(node: string, operation: NodeOperation, title: string, startedAt: Millis): void {
     const now = Date.now();
-    const ongoing = this.#entries.filter(
+    const ongoingFaults = this.#entries.filter(
       ({ span }) => span.kind === 'node' && span.to === null && span.nodes[0] === node,
     );
-    for (const { span, cause } of ongoing) {
-      const isEndedByAction = faultsEndedBy[action]?.some((fault) => fault === cause);
-      if (isEndedByAction) span.to = now;
+    for (const { span, cause } of ongoingFaults) {
+      const isEndedByOperation = faultsEndedBy[operation]?.some((fault) => fault === cause);
+      if (isEndedByOperation) span.to = now;
     }
-    const isRepair = ['start', 'resume', 'reconnect'].includes(action);
-    const isAlreadyInPlace = ongoing.some(({ cause }) => cause === action);
+    const isRepair = ['start', 'resume', 'reconnect'].includes(operation);
+    const isAlreadyInPlace = ongoingFaults.some(({ cause }) => cause === operation);
     if (isRepair || isAlreadyInPlace) return;
-    // A restart is over as soon as it completes. Every other fault lasts until an action ends it.
-    const to = action === 'restart' ? now : null;
-    this.#entries.push({ span: { kind: 'node', title, nodes: [node], from, inPlace: now, to }, cause: action });
+    // A restart is over as soon as it completes. Every other fault lasts until another operation ends it.
+    const to = operation === 'restart' ? now : null;
+    this.#entries.push({
+      span: { kind: 'node', title, nodes: [node], from: startedAt, inPlace: now, to },
+      cause: operation,
+    });
   }
 
   /** Records the end of a disk fault. */
@@ -69,22 +71,23 @@ export class FaultTimeline {
   /**
    * Records a change of the link faults: ends the spans whose links are all gone or replaced, and starts a span for the
    * new fault.
-   * @param added the new fault's title, and the faulty links before the change; absent if links were only repaired
+   * @param newFault absent if links were only healed
    */
   recordLinkChange(
-    { links, startedAt, endedAt }: LinksChanged,
-    added?: { title: string; before: readonly LabLink[] },
+    { links: faultyLinks, startedAt, endedAt }: LinksChanged,
+    newFault?: { title: string; before: readonly LabLink[] },
   ): void {
-    const isAmong = (candidates: readonly LabLink[]) => (link: LabLink) =>
-      candidates.some((one) => isDeepStrictEqual(one, link));
+    const containsLink = (list: readonly LabLink[], link: LabLink) =>
+      list.some((other) => isDeepStrictEqual(other, link));
     for (const { span, cause: addedLinks } of this.#entries) {
       const isLinkSpan = typeof addedLinks === 'object' && addedLinks !== null;
-      if (isLinkSpan && !addedLinks.some(isAmong(links))) span.to ??= endedAt;
+      if (isLinkSpan && !addedLinks.some((link) => containsLink(faultyLinks, link))) span.to ??= endedAt;
     }
-    const newLinks = added === undefined ? [] : links.filter((link) => !isAmong(added.before)(link));
-    if (added === undefined || newLinks.length === 0) return;
+    if (newFault === undefined) return;
+    const newLinks = faultyLinks.filter((link) => !containsLink(newFault.before, link));
+    if (newLinks.length === 0) return;
     const nodes = [...new Set(newLinks.flatMap(({ from, to }) => [from, to]))].toSorted();
-    const span = { kind: 'links', title: added.title, nodes, from: startedAt, inPlace: endedAt, to: null } as const;
+    const span = { kind: 'links', title: newFault.title, nodes, from: startedAt, inPlace: endedAt, to: null } as const;
     this.#entries.push({ span: { ...span }, cause: newLinks });
   }
 

@@ -23,20 +23,20 @@ export interface TestPlan {
   readonly scope: TestReport['scope'];
   /** The cases that run first, one after another. The others rely on them, so a failure ends the test. */
   readonly basics: readonly RecipeTestCase[];
-  /** The remaining cases. Those of one series run in order, and different series can run in parallel labs. */
+  /** The remaining cases. Different sequences can run in parallel, each on its own lab. */
   readonly series: readonly CaseSeries[];
 }
 
 /** Cases that run in order on the same lab. */
 export interface CaseSeries {
   readonly cases: readonly RecipeTestCase[];
-  /** Set if the series changes its lab permanently, so that no other series can reuse it. */
+  /** Set if the sequence changes its lab permanently, so that no other sequence can reuse the lab. */
   readonly usesUpLab?: true;
 }
 
 /** Which cases the user wants to run. */
 export interface CaseSelection {
-  /** Groups or ids of cases. Empty for all. */
+  /** The groups or cases that `--only` names. Empty for all. */
   readonly only: readonly string[];
   readonly quick: boolean;
 }
@@ -49,19 +49,22 @@ export const listPlanCases = ({ basics, series }: Omit<TestPlan, 'scope'>): read
 
 /** Plans the test of a recipe folder. @throws LabError 'input/unknown' if `only` names no case */
 export function planFolderTest(file: RecipeFile, mapScriptLine: ScriptLineMapper, selection: CaseSelection): TestPlan {
-  // A folder's cases need the parsed `recipe.yaml` as the recipe in their context.
+  // The cases of a recipe folder expect the parsed `recipe.yaml` in `context.recipe`.
   const bindToRecipe = (cases: readonly FolderCase[]) =>
-    cases.map((one): RecipeTestCase => ({ ...one, run: (context) => one.run({ ...context, recipe: file }) }));
+    cases.map((folderCase): RecipeTestCase => ({
+      ...folderCase,
+      run: (context) => folderCase.run({ ...context, recipe: file }),
+    }));
   const labStateCases = [...stateCases(file), ...declaredTestCases(file), ...variantCases(file)];
   return selectCases(file, selection, {
     basics: bindToRecipe([...fileCases(mapScriptLine), unformedCase, ...statusCases(file), ...canaryCases]),
     series: [
-      ...asSeparateSeries(
+      ...asSeparateSequences(
         bindToRecipe([...labStateCases, ...troubleCases(listRecipeTroubles(file)), ...dataCases(file)]),
       ),
       { cases: bindToRecipe(memberCases(file)), usesUpLab: true },
       // The recipe is only built to see which operations it offers, so it needs no image.
-      ...asSeparateSeries(operationCases(toRecipe(file, { image: '' }))),
+      ...asSeparateSequences(operationCases(toRecipe(file, { image: '' }))),
       { cases: wholeLabCases, usesUpLab: true },
     ],
   });
@@ -77,47 +80,48 @@ export const planBuiltInTest = (
   selectCases(recipe, selection, {
     basics: [],
     series: [
-      ...asSeparateSeries([healthyCase(recipe), ...troubleCases(troubles), ...operationCases(operations)]),
+      ...asSeparateSequences([healthyCase(recipe), ...troubleCases(troubles), ...operationCases(operations)]),
       { cases: wholeLabCases, usesUpLab: true },
     ],
   });
 
-const asSeparateSeries = (cases: readonly RecipeTestCase[]): readonly CaseSeries[] =>
-  cases.map((one) => ({ cases: [one] }));
+const asSeparateSequences = (cases: readonly RecipeTestCase[]): readonly CaseSeries[] =>
+  cases.map((testCase) => ({ cases: [testCase] }));
 
 /**
- * Filters the cases by the user's selection, and sets the scope: `part` if `only` leaves cases out, otherwise `quick`
- * or `full`.
+ * Filters the cases by the user's selection. The plan's scope is `part` if `--only` leaves cases out, and otherwise
+ * `quick` or `full`.
  */
 function selectCases(
   recipe: RecipeUnderTest,
-  { only, quick }: CaseSelection,
+  { only: selectedNames, quick: isQuickTest }: CaseSelection,
   { basics, series }: Omit<TestPlan, 'scope'>,
 ): TestPlan {
   const allCases = listPlanCases({ basics, series });
   // A name is a case's id (`data/hold`), its group (`data`), or a trouble's id without the prefix `troubles/`.
-  const isNamed = ({ id }: RecipeTestCase, name: string) =>
+  const matchesName = ({ id }: RecipeTestCase, name: string) =>
     id === name || id === `troubles/${name}` || id.startsWith(`${name}/`);
-  const unknownName = only.find((name) => !allCases.some((one) => isNamed(one, name)));
+  const unknownName = selectedNames.find((name) => !allCases.some((testCase) => matchesName(testCase, name)));
   if (unknownName !== undefined)
     throw new LabError('input/unknown', `${recipe.name} has no case or group "${unknownName}".`, {
       field: 'only',
       fix: `Name ${formatList(
-        caseGroups.filter((group) => allCases.some((one) => isNamed(one, group))),
+        caseGroups.filter((group) => allCases.some((testCase) => matchesName(testCase, group))),
         'or',
       )}, or a case of \`--list\`.`,
     });
-  const isChosen = (testCase: RecipeTestCase) => {
-    if (only.length > 0) return only.some((name) => isNamed(testCase, name));
-    return !quick || testCase.quick === true;
+  const hasNamedCases = selectedNames.length > 0;
+  const isSelected = (testCase: RecipeTestCase) => {
+    if (hasNamedCases) return selectedNames.some((name) => matchesName(testCase, name));
+    return !isQuickTest || testCase.quick === true;
   };
-  const chosen = {
-    basics: basics.filter(isChosen),
+  const selectedCases = {
+    basics: basics.filter(isSelected),
     series: series
-      .map((one) => ({ ...one, cases: one.cases.filter(isChosen) }))
+      .map((sequence) => ({ ...sequence, cases: sequence.cases.filter(isSelected) }))
       .filter(({ cases }) => cases.length > 0),
   };
-  const isPartial = listPlanCases(chosen).length < allCases.length && only.length > 0;
-  if (isPartial) return { ...chosen, scope: 'part' };
-  return { ...chosen, scope: quick ? 'quick' : 'full' };
+  const isPartial = listPlanCases(selectedCases).length < allCases.length && hasNamedCases;
+  if (isPartial) return { ...selectedCases, scope: 'part' };
+  return { ...selectedCases, scope: isQuickTest ? 'quick' : 'full' };
 }

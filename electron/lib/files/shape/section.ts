@@ -22,55 +22,60 @@ export const optional = <T, const D>(shape: YamlShape<T>, value: D, help: string
   fallback: { value },
 });
 
-/** Whether a key is the author's own (`x-…`), e.g. to hold an anchor. Every section skips these. */
+/**
+ * Whether a key is an extension key (`x-…`), which an author can add e.g. to hold a YAML anchor. Every section skips
+ * these.
+ */
 export const isExtensionKey = (key: string): boolean => key.startsWith('x-');
 
-type Values<K> = { readonly [Name in keyof K]: K[Name] extends KeyDefinition<infer T> ? T : never };
+type SectionValues<K> = { readonly [Name in keyof K]: K[Name] extends KeyDefinition<infer T> ? T : never };
 
 interface SectionOptions {
   /**
-   * Maps the keys that other formats use to the ones here, e.g. `command` to `run`. They are refused, with the right
-   * key as advice.
+   * Maps keys that users know from other formats to the right key, e.g. `command` to `run`. Such a key is refused, and
+   * the error suggests the right one.
    */
   readonly synonyms?: Readonly<Record<string, string>>;
-  /** Other spellings that are accepted, by key. */
+  /** For a key, a pattern of other spellings that are accepted. */
   readonly spellings?: Readonly<Record<string, RegExp>>;
   /**
-   * Set for a map that other programs read too, so that its unknown keys are skipped. It has a test for the value of
-   * each known key. An unknown key only counts as a misspelling of a known key if its value passes that test: `nods: 5`
-   * is a misspelling of `nodes`, but `notes: some text` is not.
+   * Set this for a map that other programs read too. Its unknown keys are then skipped, unless they look like typos.
+   *
+   * A key only counts as a typo of a known key if its value passes that key's test: `nods: 5` is a typo of `nodes`, but
+   * `notes: some text` is not.
    */
   readonly typoValueTests?: Readonly<Record<string, (value: YamlTree) => boolean>>;
 }
 
 /**
- * Defines the shape (parser and JSON Schema) of a section, i.e. a YAML map with fixed keys. A key is optional if it has
- * a default (`fallback`). An optional key that is written without a value gets its default too. The shape's `blank` is
- * the placeholder that stands in for an invalid map.
- * @param name names the map in messages, after "a key of"
+ * Defines the shape (parser and JSON Schema) of a section, i.e. a YAML map with fixed keys. An optional key gets its
+ * default if it is missing or has no value.
+ * @param name for messages, e.g. `"x" is not a key of NAME.`
  */
 export function section<K extends SectionDefinition['keys']>(
   name: string,
   keys: K,
   options: SectionOptions = {},
-): YamlShape<Values<K>> {
+): YamlShape<SectionValues<K>> {
+  const allowsForeignKeys = options.typoValueTests !== undefined;
   const keyEntries = Object.entries(keys);
   const requiredKeys = keyEntries.flatMap(([key, { fallback }]) => (fallback === undefined ? [key] : []));
-  const buildObjectFromKeys = (value: (key: string, definition: KeyDefinition<unknown>) => unknown) =>
-    Object.fromEntries(keyEntries.map(([key, definition]) => [key, value(key, definition)])) as Values<K>;
-  const blank = buildObjectFromKeys((_key, { shape, fallback }) =>
+  const buildObjectFromKeys = (getValue: (key: string, definition: KeyDefinition<unknown>) => unknown) =>
+    Object.fromEntries(keyEntries.map(([key, definition]) => [key, getValue(key, definition)])) as SectionValues<K>;
+  // Stands in for an invalid map, so that parsing can continue.
+  const placeholder = buildObjectFromKeys((_key, { shape, fallback }) =>
     fallback === undefined ? shape.placeholder : fallback.value,
   );
   return {
     description: name,
-    placeholder: blank,
+    placeholder: placeholder,
     section: { name, keys },
     schema: {
       type: 'object',
       properties: buildObjectFromKeys((_key, { shape, help }) => ({ description: help, ...shape.schema })),
       ...(requiredKeys.length === 0 ? {} : { required: requiredKeys }),
       patternProperties: { '^x-': {} },
-      additionalProperties: options.typoValueTests !== undefined,
+      additionalProperties: allowsForeignKeys,
     },
     read(tree, location) {
       if (tree.kind !== 'map') {
@@ -78,7 +83,7 @@ export function section<K extends SectionDefinition['keys']>(
           .map((key) => `${key}: …`)
           .join(', ');
         refuseForm(tree, location, 'keys with values', `Write \`{ ${example} }\`.`);
-        return blank;
+        return placeholder;
       }
       const writtenKeyByIntended = refuseUnknownKeys(tree, location, { name, keys }, options);
       return buildObjectFromKeys((key, { shape, help, fallback }) => {
@@ -97,7 +102,9 @@ export function section<K extends SectionDefinition['keys']>(
   };
 }
 
-/** Returns only the values of a map that the file has and that could be read, without defaults and placeholders. */
+/**
+ * Returns only those values of a map that the file contains and that are valid, leaving out defaults and placeholders.
+ */
 export function pickWrittenValues<T extends object>(
   values: T,
   { path, findings }: Pick<ValueLocation, 'path' | 'findings'>,
@@ -110,15 +117,14 @@ export function pickWrittenValues<T extends object>(
 /** The result of {@link pickWrittenValues}. */
 export type WrittenValues<T> = { readonly [Name in keyof T]?: NonNullable<T[Name]> };
 
-/** Returns the first sentence of a help text, for use in the middle of another sentence. */
+/** Returns the first sentence of a help text, starting in lower case and without its full stop. */
 const summariseHelp = (help: string) =>
   help.replace(/(?<!e\.g)\.(?: .*)?$/, '').replace(/^./, (letter) => letter.toLowerCase());
 
 /**
- * Reports the unknown keys of a map. A key is not reported if it is an accepted spelling, or if the map allows foreign
- * keys (`typoValueTests`) and the key is no likely typo.
- * @returns for each key that was probably meant, the spelling that the file has. The caller reads that value anyway, so
- *   that one typo causes only one error
+ * Reports the unknown keys of a map, except accepted spellings and keys that belong to other programs.
+ * @returns for each key that was probably meant, the spelling that the file has. The caller reads the value under that
+ *   spelling, so that a typo does not also cause a "missing" error
  */
 function refuseUnknownKeys(
   tree: YamlMapTree,
@@ -126,6 +132,7 @@ function refuseUnknownKeys(
   { name, keys }: SectionDefinition,
   { synonyms = {}, spellings = {}, typoValueTests }: SectionOptions,
 ): ReadonlyMap<string, string> {
+  const allowsForeignKeys = typoValueTests !== undefined;
   const knownKeys = Object.keys(keys);
   const absentKeys = knownKeys.filter((knownKey) => !tree.entries.has(knownKey));
   const writtenKeyByIntended = new Map<string, string>();
@@ -136,10 +143,11 @@ function refuseUnknownKeys(
       if (!writtenKeyByIntended.has(keyWithThisSpelling)) writtenKeyByIntended.set(keyWithThisSpelling, key);
       continue;
     }
-    const candidates =
-      typoValueTests === undefined ? absentKeys : absentKeys.filter((knownKey) => typoValueTests[knownKey]?.(value));
-    const suggestion = Object.hasOwn(synonyms, key) ? synonyms[key] : didYouMean(key, candidates);
-    if (suggestion == null && typoValueTests !== undefined) continue;
+    const typoCandidates = allowsForeignKeys
+      ? absentKeys.filter((knownKey) => typoValueTests[knownKey]?.(value))
+      : absentKeys;
+    const suggestion = Object.hasOwn(synonyms, key) ? synonyms[key] : didYouMean(key, typoCandidates);
+    if (suggestion == null && allowsForeignKeys) continue;
     // In `{ title: a, b }`, YAML reads `b` as a key without a value.
     const isTextAfterComma = tree.inBraces && isEmptyValue(value);
     const keyFix = suggestion == null ? `Its keys: ${knownKeys.join(', ')}.` : `Did you mean "${suggestion}"?`;

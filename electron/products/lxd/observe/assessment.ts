@@ -26,9 +26,9 @@ export interface AssessmentFacts {
   /** The fixed description of the database, such as its id and title. */
   readonly databaseInfo: Omit<DatabaseView, 'replicas'>;
   readonly servers: readonly LxdServer[];
-  /** The rows of the table `nodes`, or null while they are unknown. */
+  /** The rows of the product's table of members (`nodes`), or null while they are unknown. */
   readonly rows: readonly SqlResultRow[] | null;
-  /** The product's own member list, or null while it is unknown. */
+  /** The member list from the product's API, or null while it is unknown. */
   readonly members: readonly ClusterMember[] | null;
   /** Addresses of members that the leader cannot reach. */
   readonly unreachableAddresses: ReadonlySet<string>;
@@ -45,7 +45,7 @@ export interface AssessmentFacts {
 
 /** The state of the dqlite database after the reports of all sources have been cross-checked. */
 export interface ClusterAssessment {
-  /** The database as its servers, the leader and the table of members report it. */
+  /** The database as its servers, the leader and the table of members report it, before impairments are applied. */
   readonly reported: DatabaseView;
   /** The reason why a server that responds cannot vote, by node. */
   readonly impairments: ReadonlyMap<string, MemberFault>;
@@ -73,23 +73,23 @@ export function assessCluster(facts: AssessmentFacts): ClusterAssessment {
 function crossCheck(facts: AssessmentFacts, hasPersisted: HasPersisted): ClusterAssessment {
   const { lab, config, product, databaseInfo, servers, rows, members, unreachableAddresses, evidence, folder } = facts;
   const reported = buildDqliteDatabaseView({ servers, rows, hasPersisted, databaseInfo });
-  const findNode = (address: string) => findLxdNodeByAddress(servers, address);
+  const findNodeByAddress = (address: string) => findLxdNodeByAddress(servers, address);
   const upgrade = detectRollingUpgrade({
     notServing: servers
       .filter(({ api, daemon }) => daemon?.answers === true && !api.answers)
       .map(({ node }) => node.node),
     rows,
-    nodeAt: findNode,
+    nodeAt: findNodeByAddress,
   });
   const impairments = findMemberImpairments({
     lab,
     offlineThreshold: Number(config['cluster.offline_threshold']),
     database: reported,
-    nodeAt: findNode,
+    nodeAt: findNodeByAddress,
     product,
     members,
     unreachableAddresses,
-    // Daemons that respond, but know no Raft server.
+    // The nodes whose daemon responds, but knows no Raft server.
     unclustered: servers
       .filter(({ daemon }) => daemon?.answers === true && daemon.raft?.length === 0)
       .map(({ node }) => node.node),
@@ -98,10 +98,11 @@ function crossCheck(facts: AssessmentFacts, hasPersisted: HasPersisted): Cluster
     folder,
     hasPersisted,
   });
-  // `self` is null for a daemon that is not a Raft server, so its API does not serve the cluster.
+  // A daemon whose `self` is null is not a Raft server, so its API does not serve the cluster.
   const isAnyMemberServing = servers.some(({ api, daemon }) => api.answers && daemon?.self !== null);
   const database = applyMemberFaults(reported, impairments, isAnyMemberServing);
-  const outage = isAnyMemberServing || upgrade !== null ? null : findStartupOutage(product, servers, database);
+  const mayBeStarting = !isAnyMemberServing && upgrade === null;
+  const outage = mayBeStarting ? findStartupOutage(product, servers, database) : null;
   return { reported, impairments, upgrade, database: outage === null ? database : { ...database, outage } };
 }
 

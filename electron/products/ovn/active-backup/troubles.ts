@@ -27,20 +27,24 @@ export const activeBackupLayout: OvnLayout = {
 const northdCtl = 'ovn-ctl --ovn-manage-ovsdb=no --ovn-northd-priority=0';
 
 /**
- * Declares a trouble that runs one command on the active node, after which clients' changes do not take effect. In the
- * troubles of this file:
- * - `leader` is the active node and `follower` a backup;
- * - `stage` causes the fault, and `mend` repairs it by hand;
- * - `says` is the warning that Quorate must show, and `expect` the state of the headline;
- * - `loses` marks a repair that discards writes, and `leavesNoTrace` one after which the lab can be reused;
- * - `challenge` offers the trouble as an exercise, with a `report` of the symptom and a hint where to `look`.
+ * Declares a trouble that runs one command on the active node, after which clients' changes do not take effect. In a
+ * trouble, the role `leader` is the active node, and `follower` is a backup.
  */
-const activeNodeTrouble = (name: string, title: string, run: string, diagnosis: ExpectedWarning): Trouble => ({
+const activeNodeTrouble = (
+  name: string,
+  title: string,
+  command: string,
+  expectedWarning: ExpectedWarning = {},
+): Trouble => ({
   name,
   title,
-  stage: [{ on: 'leader', run }],
-  says: { about: 'leader', ...diagnosis },
+  // The steps that cause the fault.
+  stage: [{ on: 'leader', run: command }],
+  // The warning that Quorate must show.
+  says: { about: 'leader', ...expectedWarning },
+  // The state that the headline must show.
   expect: 'no-writes',
+  // The lab can be reused after the repair.
   leavesNoTrace: true,
 });
 
@@ -49,7 +53,6 @@ const activeTroubles: readonly Trouble[] = [
     'active-killed',
     'The active server was killed',
     signalNorthboundScript(activeBackupLayout, 'KILL'),
-    {},
   ),
   {
     name: 'active-hangs',
@@ -70,6 +73,7 @@ const activeTroubles: readonly Trouble[] = [
     challenge: {
       level: 'easy',
       report: 'Clients on other machines find no server that takes a write.',
+      // The hint for the learner.
       look: `Compare what the servers listen on: \`${appctlScript(activeBackupLayout)} ovsdb-server/list-remotes\``,
     },
   },
@@ -97,16 +101,17 @@ const activeTroubles: readonly Trouble[] = [
 ];
 
 /** Declares a trouble that fills the disk of the active server or of a backup, and then writes many rows. */
-const diskFull = (on: 'leader' | 'follower'): Trouble => ({
-  name: on === 'leader' ? 'active-disk-full' : 'disk-full',
-  title: `The disk of ${on === 'leader' ? 'the active server' : 'a backup'} is full`,
+const diskFullTrouble = (role: 'leader' | 'follower'): Trouble => ({
+  name: role === 'leader' ? 'active-disk-full' : 'disk-full',
+  title: `The disk of ${role === 'leader' ? 'the active server' : 'a backup'} is full`,
   stage: [
-    { on, run: fillNorthboundDiskScript(activeBackupLayout) },
+    { on: role, run: fillNorthboundDiskScript(activeBackupLayout) },
     { on: 'leader', run: bulkWriteScript },
   ],
-  says: { about: on, code: 'replica/cannot-write', texts: ['disk full', 'Free'] },
-  expect: on === 'leader' ? 'no-writes' : 'followers',
-  mend: [{ on, run: freeSmallDisk }],
+  says: { about: role, code: 'replica/cannot-write', texts: ['disk full', 'Free'] },
+  expect: role === 'leader' ? 'no-writes' : 'followers',
+  // The manual repair.
+  mend: [{ on: role, run: freeSmallDisk }],
 });
 
 const backupTroubles: readonly Trouble[] = [
@@ -141,14 +146,12 @@ ${appctlScript(activeBackupLayout)} ovsdb-server/set-sync-exclude-tables ''`,
     stage: [{ on: 'follower', run: `${appctlScript(activeBackupLayout)} ovsdb-server/disconnect-active-ovsdb-server` }],
     says: { about: 'follower', code: 'database/split' },
     expect: 'split',
+    // The repair discards writes.
     loses: true,
   },
 ];
 
-/**
- * The troubles (staged faults, each with the diagnosis that Quorate must give) of the active-backup recipe, for
- * `quorate recipe test`.
- */
+/** The troubles of the active-backup recipe. */
 export const activeBackupTroubles: RecipeTroubles = {
   client: activeBackupClient(activeBackupLayout.runDir),
   troubles: [
@@ -159,8 +162,8 @@ export const activeBackupTroubles: RecipeTroubles = {
       freeze: signalNorthboundScript(activeBackupLayout, 'STOP'),
     }),
     ...activeTroubles,
-    diskFull('follower'),
-    diskFull('leader'),
+    diskFullTrouble('follower'),
+    diskFullTrouble('leader'),
     ...backupTroubles,
     ...activeBackupVerdictTroubles,
   ],

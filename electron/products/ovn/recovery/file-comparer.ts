@@ -9,22 +9,23 @@ import { isClusteredFile, parseOvsdbRecords, UnreadableFile } from '../data/reco
  * Creates a comparer for recovery from a lost quorum. It reads the OVSDB files of two nodes, and finds the writes that
  * the source has and the survivor (the node whose data will be kept) lacks. The engine can read these files even on a
  * stopped node.
- * @param getFile returns the path of a database's file by the database's id
+ * @param getFilePath returns the path of a database's file
  */
-export const createOvsdbFileComparer = (getFile: (id: string) => string): ReplicaComparer => ({
-  findMissingWrites: async (operator, { database: { id, short }, source, survivor }) => {
+export const createOvsdbFileComparer = (getFilePath: (databaseId: string) => string): ReplicaComparer => ({
+  findMissingWrites: async (operator, { database: { id, short: databaseName }, source, survivor }) => {
     const [sourceFile, survivorFile] = await Promise.all(
-      [source, survivor].map((node) => tryReadNodeFile(operator, node, getFile(id))),
+      [source, survivor].map((node) => tryReadNodeFile(operator, node, getFilePath(id))),
     );
-    // A file is null if it does not exist, and undefined if it could not be read. A source without a file has no
-    // writes.
-    if (sourceFile === null) return null;
-    const missing =
-      sourceFile === undefined || survivorFile == null
-        ? null
-        : describeMissingFileWrites(Buffer.from(survivorFile), Buffer.from(sourceFile));
-    if (missing === null) return `The files of ${short} on ${source} and ${survivor} cannot be compared`;
-    return missing === '' ? null : `${source} has ${missing} of ${short} that ${survivor} lacks`;
+    // A file is null if it does not exist, and undefined if it could not be read.
+    const sourceHasNoFile = sourceFile === null;
+    if (sourceHasNoFile) return null;
+    const areBothRead = sourceFile !== undefined && survivorFile != null;
+    const missingWrites = areBothRead
+      ? describeMissingFileWrites(Buffer.from(survivorFile), Buffer.from(sourceFile))
+      : null;
+    if (missingWrites === null) return `The files of ${databaseName} on ${source} and ${survivor} cannot be compared`;
+    const isNothingMissing = missingWrites === '';
+    return isNothingMissing ? null : `${source} has ${missingWrites} of ${databaseName} that ${survivor} lacks`;
   },
 });
 
@@ -34,10 +35,10 @@ export const createOvsdbFileComparer = (getFile: (id: string) => string): Replic
  */
 export function describeMissingFileWrites(survivorFile: Buffer, sourceFile: Buffer): string | null {
   try {
-    const [missing, noun] = isClusteredFile(sourceFile)
+    const [missingCount, noun] = isClusteredFile(sourceFile)
       ? [countMissingEntries(survivorFile, sourceFile), 'transaction']
       : [countMissingRows(survivorFile, sourceFile), 'row'];
-    return missing === 0 ? '' : `${missing} ${plural(missing, noun, `${noun}s`)}`;
+    return missingCount === 0 ? '' : `${missingCount} ${plural(missingCount, noun, `${noun}s`)}`;
   } catch (error) {
     if (error instanceof UnreadableFile || v.isValiError(error)) return null;
     throw error;
@@ -45,20 +46,22 @@ export function describeMissingFileWrites(survivorFile: Buffer, sourceFile: Buff
 }
 
 /**
- * Counts the Raft log entries that only the source's file has. Entries with the same index and term are identical. An
- * entry that a later leader has overwritten was never acknowledged, and does not count. The first element of each log
- * stands for its snapshot.
+ * Counts the Raft log entries that only the source's file has. Entries with the same index and term are identical. If
+ * the survivor has a later term at an index, the source's entry was never acknowledged, and does not count.
  */
 function countMissingEntries(survivorFile: Buffer, sourceFile: Buffer): number {
   const [survivorLog, sourceLog] = [parseRaftLog(survivorFile), parseRaftLog(sourceFile)];
-  const firstSurvivorIndex = survivorLog[0]?.index ?? 0;
+  // The first element of a log stands for its snapshot.
+  const survivorSnapshotIndex = survivorLog[0]?.index ?? 0;
+  const sourceSnapshotIndex = sourceLog[0]?.index ?? 0;
   const lastSurvivorIndex = survivorLog.at(-1)?.index ?? 0;
-  const missingInSnapshot = Math.max(0, (sourceLog[0]?.index ?? 0) - lastSurvivorIndex);
+  const missingInSnapshot = Math.max(0, sourceSnapshotIndex - lastSurvivorIndex);
   const missingEntries = sourceLog.slice(1).filter(({ index, term, data }) => {
-    const isAfterSurvivorSnapshot = index > firstSurvivorIndex;
-    // The term is -1 if the survivor has no entry at this index.
-    const survivorTerm = survivorLog[index - firstSurvivorIndex]?.term ?? -1;
-    return data !== undefined && isAfterSurvivorSnapshot && term > survivorTerm;
+    const isAfterSurvivorSnapshot = index > survivorSnapshotIndex;
+    const survivorEntry = survivorLog[index - survivorSnapshotIndex];
+    const isAbsentOrOlderOnSurvivor = term > (survivorEntry?.term ?? -1);
+    const isWrite = data !== undefined;
+    return isWrite && isAfterSurvivorSnapshot && isAbsentOrOlderOnSurvivor;
   });
   return missingInSnapshot + missingEntries.length;
 }

@@ -16,11 +16,12 @@ export function readWalState(operator: Operator, database: DatabaseView, node: s
 
 /** Reads the WAL state of a stopped server from its files. Returns null if they are damaged. */
 export const readStoppedWalState = (operator: Operator, node: string): Promise<WalState | null> =>
-  readWalStateFromFiles(operator, node).catch(ifUnreadable(null));
+  readWalStateFromFiles(operator, node).catch(fallBackIfUnreadable(null));
 
 /**
- * Describes the commits of `node` that would be lost if only `survivor` were kept, as a sentence without its full stop.
- * Returns null if there are none. A replica that cannot be read is reported as a possible loss, never taken as empty.
+ * Describes the commits that would be lost if the replica on `node` were overwritten with that of `survivor`, as a
+ * sentence without its full stop. Returns null if there are none.
+ * @param replicaState null if the replica cannot be read, which is reported as a possible loss
  */
 export async function describeCommitLoss(
   operator: Operator,
@@ -31,11 +32,11 @@ export async function describeCommitLoss(
   const unreadableMessage = `The data of ${node} cannot be read, so it may have transactions that ${survivor.node} lacks`;
   return replicaState === null
     ? unreadableMessage
-    : describeUnreplicatedCommits(operator, replicaState, survivor).catch(ifUnreadable(unreadableMessage));
+    : describeUnreplicatedCommits(operator, replicaState, survivor).catch(fallBackIfUnreadable(unreadableMessage));
 }
 
 /** Returns a `catch` handler that gives the fallback if a replica's data cannot be read, and rethrows other errors. */
-const ifUnreadable =
+const fallBackIfUnreadable =
   <T>(fallback: T) =>
   (error: unknown): T => {
     if (error instanceof LabError && ['command/failed', 'source/unreadable'].includes(error.code)) return fallback;

@@ -17,12 +17,13 @@ import { findNeededRecipe } from '../../needed-recipe.ts';
  * parsed.
  */
 export function parseQuorateCommand(
-  { text, fails }: Pick<CommandBlock, 'text' | 'fails'>,
+  { text, fails: isMeantToFail }: Pick<CommandBlock, 'text' | 'fails'>,
   context: ParseContext,
   report: ReportProblem,
 ): LabAction | null {
   const action = parseQuorateAction(text);
-  if (typeof action === 'string') {
+  const isErrorMessage = typeof action === 'string';
+  if (isErrorMessage) {
     report(action);
     return null;
   }
@@ -30,16 +31,17 @@ export function parseQuorateCommand(
   for (const name of listShellVariables(text))
     if (context.saved.has(name)) report(`Commands of Quorate cannot use saved outputs such as $${name}.`);
   if (action.verb === 'deploy') return applyDeploy(action.input, context, report);
-  if (recipe?.canResize === false && action.verb.endsWith('-member'))
+  const changesMembers = action.verb.endsWith('-member');
+  if (recipe?.canResize === false && changesMembers)
     report(`Nodes cannot be added to or removed from ${recipe.title}.`);
-  // `nodes` lists every node that the lab has had so far, and `removed` marks those that are gone.
+  // `nodes` lists every node that the lab has had so far, including the `removedNodes`.
   if (action.verb === 'add-member') {
     // A new member gets the first free name.
-    const added = listNumberedNodeNames(nodeLimits.max).find((name) => !nodes.includes(name) || removed.has(name));
-    if (added !== undefined) {
-      // A removed node is still in `nodes`, so it only has to lose its mark.
-      const wasRemoved = removed.delete(added);
-      if (!wasRemoved) nodes.push(added);
+    const addedNode = listNumberedNodeNames(nodeLimits.max).find((name) => !nodes.includes(name) || removed.has(name));
+    if (addedNode !== undefined) {
+      // A node that returns is already in `nodes`.
+      const wasRemoved = removed.delete(addedNode);
+      if (!wasRemoved) nodes.push(addedNode);
     }
   } else if (action.verb === 'replace-member' && removed.has(action.node)) {
     removed.delete(action.node);
@@ -48,8 +50,7 @@ export function parseQuorateCommand(
   } else
     for (const nodeOrRole of listTargets(action))
       if (!isAuxiliaryName(nodeOrRole, context)) reportUnknownNodeOrRole(nodeOrRole, context, report);
-  // A removal that is marked as expected to fail leaves the node in the lab.
-  if (action.verb === 'remove-member' && !fails) removed.add(action.node);
+  if (action.verb === 'remove-member' && !isMeantToFail) removed.add(action.node);
   return action;
 }
 
@@ -68,8 +69,8 @@ function applyDeploy(input: RequestInput, context: ParseContext, report: ReportP
   try {
     const { recipe, recipeVersion, nodes, settings } = readRequest(input, { recipes: context.recipes, takenNames: [] });
     const recipeReference = isRecipePath(input.recipe) ? { recipe, recipeVersion } : { recipe };
-    const info = findNeededRecipe(context.recipes, recipeReference);
-    if (info !== undefined) context.replaceLab(info, nodes);
+    const recipeInfo = findNeededRecipe(context.recipes, recipeReference);
+    if (recipeInfo !== undefined) context.replaceLab(recipeInfo, nodes);
     const givenSettings = Object.keys(input.settings ?? {}).map((key) => [key, settings[key] ?? '']);
     return {
       verb: 'deploy',
@@ -90,7 +91,8 @@ function validateRecipeAction(
   report: ReportProblem,
 ): void {
   try {
-    const validTargets = node !== null && isRoleName(node, { recipe }) ? [...nodes, node] : nodes;
+    const isRole = node !== null && isRoleName(node, { recipe });
+    const validTargets = isRole ? [...nodes, node] : nodes;
     readRequestedAction(recipe, validTargets, { action: id, settings, ...(node === null ? {} : { node }) });
   } catch (error) {
     if (!(error instanceof LabError)) throw error;

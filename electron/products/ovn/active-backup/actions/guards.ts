@@ -35,14 +35,17 @@ export function getActiveBackupNode(request: Pick<ActionRequest, 'subnets'>, nod
 }
 
 /**
- * Resolves the setting `key`, a node's name or role, to a node other than `node`.
+ * Resolves the setting that names the node from which `followerNode` is to replicate. The setting holds a node's name
+ * or role.
  * @throws LabError 'input/unknown' | 'input/invalid' with field `settings.KEY`
  */
-export function resolveOtherNode(request: ActionRequest, key: string, node: string): string {
-  const field = `settings.${key}`;
-  const name = resolveNodeSetting(request, key, [node]);
-  if (name === node) throw new LabError('input/invalid', `${node} cannot follow itself.`, { field });
-  return name;
+export function resolveOtherNode(request: ActionRequest, settingKey: string, followerNode: string): string {
+  const field = `settings.${settingKey}`;
+  const excludedNodes = [followerNode];
+  const sourceNode = resolveNodeSetting(request, settingKey, excludedNodes);
+  if (sourceNode === followerNode)
+    throw new LabError('input/invalid', `${followerNode} cannot follow itself.`, { field });
+  return sourceNode;
 }
 
 /**
@@ -56,12 +59,12 @@ export function requireRespondingServers(
   requiredDatabases: readonly OvnDatabase[],
 ): LabView {
   const view = requireActiveBackupView(request);
-  const unresponsive = requiredDatabases.filter(
+  const unresponsiveDatabases = requiredDatabases.filter(
     (database) => !respondsWithRole(findOvnDatabaseView(view, database), node),
   );
-  if (unresponsive.length === 0) return view;
-  const servers = unresponsive.map(({ short }) => short).join(' and ');
-  throw new LabError('node/not-running', `${servers} on ${node} does not respond.`, {
+  if (unresponsiveDatabases.length === 0) return view;
+  const databaseNames = unresponsiveDatabases.map(({ short }) => short).join(' and ');
+  throw new LabError('node/not-running', `${databaseNames} on ${node} does not respond.`, {
     field: 'node',
     fix: `Start the servers of ${node}.`,
   });

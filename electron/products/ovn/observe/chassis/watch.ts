@@ -15,14 +15,17 @@ import { listTunnelPairs, buildTunnelView, type TunnelPair } from './tunnels.ts'
 
 const geneveTraffic = { network: 'underlay', port: 6081 };
 
-/** Where the daemons of a chassis are in a node. */
+/** The locations of a chassis's daemons within its node. */
 export type ChassisDaemons = ChassisContext['daemons'];
 
 /** What OVN's databases and the product report about the chassis. */
 export interface ChassisRegistry {
   /** Returns the names of the chassis that the Southbound lists for a node. */
   readonly listChassisNames: (node: string) => readonly string[];
-  /** The `nb_cfg` that each lagging chassis has confirmed, by chassis name. */
+  /**
+   * For each chassis that lags behind the Southbound, the configuration sequence number (`nb_cfg`) that it has
+   * confirmed, by chassis name.
+   */
   readonly lags: ReadonlyMap<string, ChassisFacts['lag']>;
   readonly southboundWorks: boolean;
   readonly northdVersion: string | null;
@@ -40,8 +43,8 @@ export class ChassisWatch implements ObserverPart {
   readonly switches: NodeSources<SwitchSource>;
   readonly #chassisSources: NodeSources<ChassisSource>;
   readonly #probe: TunnelProbe;
-  readonly #delays: FaultDelays;
-  #closed = false;
+  readonly #warningDebouncer: FaultDelays;
+  #isClosed = false;
 
   constructor(
     private readonly lab: ObservedLab,
@@ -57,7 +60,7 @@ export class ChassisWatch implements ObserverPart {
       return new ChassisSource({ ...buildSourceOptions(node), daemons, hasDatabase });
     });
     this.#probe = new TunnelProbe(now, onChange);
-    this.#delays = new FaultDelays(lab);
+    this.#warningDebouncer = new FaultDelays(lab);
   }
 
   follow(nodes: readonly WatchedNode[]): void {
@@ -74,13 +77,14 @@ export class ChassisWatch implements ObserverPart {
    * outstanding.
    */
   get waiting(): boolean {
-    return this.#probe.isResultPending || this.#delays.waiting || this.#chassisSources.all.some(({ asking }) => asking);
+    return (
+      this.#probe.isResultPending ||
+      this.#warningDebouncer.waiting ||
+      this.#chassisSources.all.some(({ asking }) => asking)
+    );
   }
 
-  /**
-   * Whether the node's ovn-controller is connected to the Southbound, and its daemons have no fault (see
-   * `ChassisView.connected`).
-   */
+  /** Whether the node's ovn-controller is connected to the Southbound, and its daemons have no fault. */
   isConnected(node: string): boolean {
     return this.#chassisSources.get(node)?.works === true;
   }
@@ -90,10 +94,7 @@ export class ChassisWatch implements ObserverPart {
     return this.#chassisSources.get(node)?.version ?? null;
   }
 
-  /**
-   * Returns whether any other node has a working BFD session to this one, or null if none has a session (see
-   * `GatewayChassis.bfd`).
-   */
+  /** Returns the state of the other nodes' BFD sessions to this node: `up` if any works, and null if there are none. */
   getBfdState(node: string): 'up' | 'down' | null {
     const { nodes } = this.lab;
     const sessions = this.switches.all
@@ -106,17 +107,15 @@ export class ChassisWatch implements ObserverPart {
   }
 
   /**
-   * Returns the current tunnels and the warnings about chassis. It pairs the tunnel ports of all nodes, hands the
-   * testable pairs to the probe, combines them with the probe's latest results, and collects the facts about each
-   * chassis for the warnings. As a side effect, this selects which tunnels are tested and which chassis are polled from
-   * then on.
+   * Returns the current tunnels and the warnings about chassis. It also updates which tunnels are tested, and which
+   * chassis are polled.
    */
   evaluate(
     registry: ChassisRegistry,
     findLogQuote: FindQuote,
   ): { readonly tunnels: readonly TunnelView[]; readonly warnings: readonly Warning[] } {
     const { nodes, request } = this.lab;
-    const ends = nodes.all.map((node) => {
+    const tunnelEndsByNode = nodes.all.map((node) => {
       const source = this.switches.get(node.node);
       return {
         node: node.node,
@@ -127,15 +126,14 @@ export class ChassisWatch implements ObserverPart {
       };
     });
     const nodesByName = new Map(nodes.all.map((node, index) => [node.node, { ...node, index }]));
-    const pairs = listTunnelPairs(ends, (address) => nodes.findByAddress(address));
+    const pairs = listTunnelPairs(tunnelEndsByNode, (address) => nodes.findByAddress(address));
     const probedTunnels = pairs.map((pair) => this.#buildProbedTunnel(pair, nodesByName));
-    if (!this.#closed) this.#probe.set(probedTunnels.filter((tunnel) => tunnel !== null));
-    const tunnels = pairs.map((pair, index) =>
-      buildTunnelView(
-        pair,
-        this.#isCut(pair.from.node, pair.to.node) ? false : this.#crosses(probedTunnels[index] ?? null),
-      ),
-    );
+    if (!this.#isClosed) this.#probe.set(probedTunnels.filter((tunnel) => tunnel !== null));
+    const tunnels = pairs.map((pair, index) => {
+      const isCut = this.#isCut(pair.from.node, pair.to.node);
+      const passesPackets = isCut ? false : this.#passesPackets(probedTunnels[index] ?? null);
+      return buildTunnelView(pair, passesPackets);
+    });
     const chassis = nodes.all.flatMap((foundNode) => this.#collectFacts(foundNode, registry) ?? []);
     const { southboundWorks, northdVersion, remotes } = registry;
     // Tunnels over a link with injected packet loss are left out, because link faults have warnings of their own.
@@ -152,20 +150,20 @@ export class ChassisWatch implements ObserverPart {
       remotes,
       findQuote: findLogQuote,
     };
-    return { tunnels, warnings: this.#delays.round((isDue) => listChassisWarnings(warningInputs, isDue)) };
+    return { tunnels, warnings: this.#warningDebouncer.round((isDue) => listChassisWarnings(warningInputs, isDue)) };
   }
 
   close(): void {
-    this.#closed = true;
+    this.#isClosed = true;
     this.#probe.close();
-    this.#delays.close();
+    this.#warningDebouncer.close();
     this.#chassisSources.close();
     this.switches.close();
   }
 
   /**
-   * Collects the facts about a node's chassis. Returns null if the node is not a chassis, does not run, or is cut. In
-   * those cases, it also stops polling the node's daemons.
+   * Collects the facts about a node's chassis, and switches the polling of its daemons on or off. Returns null if the
+   * node is not a chassis, does not run, or is cut.
    */
   #collectFacts(foundNode: FoundNode, { listChassisNames, lags, isEnabled }: ChassisRegistry): ChassisFacts | null {
     const { node, state, since, timeoutFactor = 1 } = foundNode;
@@ -174,9 +172,9 @@ export class ChassisWatch implements ObserverPart {
     const isChassis = isEnabled(node) && (listedNames.length > 0 || settings?.has('ovn-remote') === true);
     const shouldPoll = isChassis && state === 'running' && listDetachedAddresses(foundNode).length === 0;
     const source = this.#chassisSources.get(node);
-    // Polling starts only once the initial poll of Open vSwitch's database has finished, because a poll of the daemons
-    // needs to know whether that database responds.
-    source?.setEnabled(shouldPoll && this.switches.get(node)?.asking !== true);
+    // A poll of the daemons needs to know whether Open vSwitch's database responds, so wait for that first.
+    const isSwitchPending = this.switches.get(node)?.asking === true;
+    source?.setEnabled(shouldPoll && !isSwitchPending);
     if (!shouldPoll) return null;
     // The chassis's own name is its `system-id`. While the settings are unknown, the Southbound's name is assumed.
     const name = (settings === null ? listedNames[0] : settings.get('system-id')) ?? '';
@@ -199,17 +197,16 @@ export class ChassisWatch implements ObserverPart {
   }
 
   /** Whether packets cross a tunnel. Null if the tunnel is not tested, or has no result yet. */
-  #crosses(tunnel: ProbedTunnel | null): boolean | null {
+  #passesPackets(tunnel: ProbedTunnel | null): boolean | null {
     if (tunnel === null || !this.#probe.tried(tunnel.key)) return null;
-    // An end whose bridge is absent cannot be queried, but it certainly passes no packets.
-    const isAbsent = tunnel.ends.some(({ node }) => this.#chassisSources.get(node)?.bridge.state === 'absent');
-    return isAbsent ? false : this.#probe.crosses(tunnel.key);
+    // An end without its bridge certainly passes no packets, although a test cannot show that.
+    const lacksBridge = tunnel.ends.some(({ node }) => this.#chassisSources.get(node)?.bridge.state === 'absent');
+    return lacksBridge ? false : this.#probe.crosses(tunnel.key);
   }
 
   /**
    * Returns the tunnel to test for a pair of nodes. Returns null if the tunnel's state is known without a test, or if
    * an end has no port to send from.
-   * Each of `pair.reports` describes one end: the node that reports it (`by`), its tunnel port, and the remote address.
    */
   #buildProbedTunnel(
     pair: TunnelPair,
@@ -217,20 +214,21 @@ export class ChassisWatch implements ObserverPart {
   ): ProbedTunnel | null {
     const isUpIfPacketsCross = buildTunnelView(pair, true).state === 'up';
     if (!isUpIfPacketsCross || this.#isCut(pair.from.node, pair.to.node)) return null;
-    const [a, b] = pair.reports.flatMap(({ by, port, address }) => {
-      const [node, bridge] = [nodes.get(by), this.#chassisSources.get(by)?.bridge];
+    const [firstEnd, secondEnd] = pair.reports.flatMap(({ by, port, address }) => {
+      const node = nodes.get(by);
+      const bridge = this.#chassisSources.get(by)?.bridge;
       if (node === undefined || bridge === undefined || port === null) return [];
       return [{ ...node, bridge, port, key: [node.id, node.since, port, address].join(' ') }];
     });
-    if (a === undefined || b === undefined) return null;
+    if (firstEnd === undefined || secondEnd === undefined) return null;
     // Tunnels with a lower rank are tested first. Those between nodes that are adjacent in the lab's list have the
     // lowest, so that every node of a large lab is soon covered by a test.
-    const rank = Math.abs(a.index - b.index);
+    const rank = Math.abs(firstEnd.index - secondEnd.index);
     return {
-      key: `${a.key} ${b.key}`,
-      ends: [a, b],
+      key: `${firstEnd.key} ${secondEnd.key}`,
+      ends: [firstEnd, secondEnd],
       rank,
-      timeoutFactor: Math.max(a.timeoutFactor ?? 1, b.timeoutFactor ?? 1),
+      timeoutFactor: Math.max(firstEnd.timeoutFactor ?? 1, secondEnd.timeoutFactor ?? 1),
     };
   }
 }
