@@ -34,7 +34,7 @@ export function guardNodeLocalEntities(
   const losses =
     descriptions.length === 0
       ? []
-      : [{ description: `${node} has the only copy of ${formatList(descriptions)}`, advice: advice }];
+      : [{ description: `${node} has the only copy of ${formatList(descriptions)}`, advice }];
   const overridingAdvice = null;
   const lossReport = acceptLosses(losses, consent, overridingAdvice);
   return lossReport === null

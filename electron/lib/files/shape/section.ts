@@ -68,7 +68,7 @@ export function section<K extends SectionDefinition['keys']>(
   );
   return {
     description: name,
-    placeholder: placeholder,
+    placeholder,
     section: { name, keys },
     schema: {
       type: 'object',
