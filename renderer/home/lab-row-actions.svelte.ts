@@ -40,12 +40,19 @@ export class LabRowActions {
   menuItems(showScript: () => void): readonly MenuItem[] {
     const { name, runId } = this.getLab();
     const tasks = this.#tasks;
-    const disabled = this.shell.stores.findSnapshotRun(name) !== undefined;
+    const hasSnapshotRun = this.shell.stores.findSnapshotRun(name) !== undefined;
+    const hasActiveRun = runId !== null;
     return [
       { id: 'open', title: words.row.open, run: () => this.open() },
-      { id: 'start', title: words.row.startAll, separator: true, disabled, run: () => void tasks.start(name) },
-      { id: 'stop', title: words.row.stopAll, disabled, run: () => void tasks.stop(name) },
-      ...buildSnapshotMenuItems(this.shell, name, runId !== null),
+      {
+        id: 'start',
+        title: words.row.startAll,
+        separator: true,
+        disabled: hasSnapshotRun,
+        run: () => void tasks.start(name),
+      },
+      { id: 'stop', title: words.row.stopAll, disabled: hasSnapshotRun, run: () => void tasks.stop(name) },
+      ...buildSnapshotMenuItems(this.shell, name, hasActiveRun),
       { id: 'script', title: words.row.script, separator: true, run: showScript },
       { id: 'destroy', title: words.row.destroy, danger: true, separator: true, run: () => void tasks.destroy(name) },
     ];

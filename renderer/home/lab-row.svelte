@@ -18,56 +18,57 @@
     /** Whether to show a card with a drawing instead of one line. */
     isCard: boolean;
     /** Whether this row watches its lab, so that its headline is current. */
-    live: boolean;
+    isLive: boolean;
     /** The name of the snapshot to which the lab is only partly restored, if any. */
-    restoring: string | undefined;
-    onScript: () => void;
+    partlyRestoredSnapshot: string | undefined;
+    onShowScript: () => void;
   }
-  let { lab, isCard, live, restoring, onScript }: Props = $props();
+  let { lab, isCard, isLive, partlyRestoredSnapshot, onShowScript }: Props = $props();
   const shell = getShell();
   const status = new LabRowStatus(shell, {
     get lab() {
       return lab;
     },
     get live() {
-      return live;
+      return isLive;
     },
     get restoring() {
-      return restoring;
+      return partlyRestoredSnapshot;
     },
   });
   const actions = new LabRowActions(shell, () => lab);
   const name = $derived(lab.name);
-  // `row.help` is the suggested action.
-  const row = $derived(status.content);
-  const items = $derived(actions.menuItems(onScript));
+  const content = $derived(status.content);
+  const menuItems = $derived(actions.menuItems(onShowScript));
 </script>
 
-<li class={[isCard ? 'card' : 'line', row.tone]}>
-  {#if isCard}<div class="picture"><SmallDrawing nodes={status.glyphs} boxes /></div>{/if}
+<li class={[isCard ? 'card' : 'line', content.tone]}>
+  {#if isCard}<div class="picture"><SmallDrawing glyphsByNode={status.glyphs} hasBoxes /></div>{/if}
   <div class="name">
     <a class="cut" href="#/lab/{encodeURIComponent(name)}" title={name}>{name}</a>
     <span class="dim t12 cut" title={status.description}>{status.description}</span>
   </div>
   <div class="state">
-    <div class="headline"><Mark kind={row.mark} /><b class="cut" title={row.headline}>{row.headline}</b></div>
+    <div class="headline">
+      <Mark kind={content.mark} /><b class="cut" title={content.headline}>{content.headline}</b>
+    </div>
     <span class="note sub t12" title={status.note.replaceAll('`', '')}><RichText isAdvice text={status.note} /></span>
   </div>
   <div class="buttons row">
-    {#if isCard && row.help.do !== 'open'}
+    {#if isCard && content.help.do !== 'open'}
       <Button aria-label="{words.row.open} {name}" onclick={() => actions.open()}>{words.row.open}</Button>
     {/if}
     <Button
       busy={actions.isBusy}
       small={!isCard}
       class="help"
-      title={row.help.title}
-      aria-label="{row.help.title} {row.help.title.includes(name) ? '' : name}"
-      onclick={() => void actions.runSuggestion(row.help)}
+      title={content.help.title}
+      aria-label="{content.help.title} {content.help.title.includes(name) ? '' : name}"
+      onclick={() => void actions.runSuggestion(content.help)}
     >
-      {row.help.title}
+      {content.help.title}
     </Button>
-    <Menu {items} name={words.common.more(name)}>
+    <Menu items={menuItems} name={words.common.more(name)}>
       {#snippet trigger()}<Icon icon={Ellipsis} />{/snippet}
     </Menu>
   </div>

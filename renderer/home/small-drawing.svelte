@@ -4,16 +4,16 @@
 
   /** A small SVG drawing of a cluster for the home page, in which each node is a row of role glyphs. */
   interface Props {
-    /** The glyphs of each node. */
-    nodes: readonly (readonly GlyphKind[])[];
+    glyphsByNode: readonly (readonly GlyphKind[])[];
     /** Draws a box around each node. */
-    boxes?: boolean;
+    hasBoxes?: boolean;
   }
-  let { nodes, boxes = false }: Props = $props();
-  const padding = $derived(boxes ? 6 : 0);
-  const { nodes: drawn, box, width, height } = $derived(layOutClusterDrawing(nodes, padding, boxes ? 8 : 3));
+  let { glyphsByNode, hasBoxes = false }: Props = $props();
+  const padding = $derived(hasBoxes ? 6 : 0);
+  const gap = $derived(hasBoxes ? 8 : 3);
+  const { nodes: placedNodes, box, width, height } = $derived(layOutClusterDrawing(glyphsByNode, padding, gap));
   /** The drawing with boxes, which is used on the cards of labs, has room to be larger. */
-  const zoom = $derived(boxes ? 1.25 : 1);
+  const zoom = $derived(hasBoxes ? 1.25 : 1);
 </script>
 
 <svg
@@ -22,13 +22,13 @@
   height={(height + 2) * zoom}
   aria-hidden="true"
 >
-  {#each drawn as { x, y, glyphs }, index (index)}
-    {#if boxes}<rect class:empty={glyphs.length === 0} {x} {y} width={box.width} height={box.height} rx="5" />{/if}
-    {#each glyphs as kind, at (at)}
+  {#each placedNodes as { x, y, glyphs }, index (index)}
+    {#if hasBoxes}<rect class:empty={glyphs.length === 0} {x} {y} width={box.width} height={box.height} rx="5" />{/if}
+    {#each glyphs as kind, glyphIndex (glyphIndex)}
       <use
         href="#g-{kind}"
         class:leads={kind === 'leader' || kind === 'active'}
-        x={x + padding + at * glyphMetrics.pitch}
+        x={x + padding + glyphIndex * glyphMetrics.pitch}
         y={y + padding}
         width={glyphMetrics.size}
         height={glyphMetrics.size}

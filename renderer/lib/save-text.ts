@@ -1,9 +1,9 @@
 /** Saves a text or an image as a file. The browser or the desktop app decides where, or asks the user. */
-export function saveText(fileName: string, text: string | Blob, type: string): void {
-  const address = URL.createObjectURL(new Blob([text], { type }));
+export function saveText(fileName: string, content: string | Blob, mimeType: string): void {
+  const objectUrl = URL.createObjectURL(new Blob([content], { type: mimeType }));
   const link = document.createElement('a');
-  link.href = address;
+  link.href = objectUrl;
   link.download = fileName;
   link.click();
-  URL.revokeObjectURL(address);
+  URL.revokeObjectURL(objectUrl);
 }

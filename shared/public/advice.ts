@@ -4,7 +4,10 @@ import type { Millis, Setting } from './common.ts';
 export interface Advice {
   /** How to solve it, in sentences. Commands are in backticks. */
   readonly fix?: string;
-  /** The parts of `fix` that can be done right now, the least destructive first. Later steps are only in `fix`. */
+  /**
+   * The parts of `fix` that can be done right now, the least destructive first. Steps that must wait are only described
+   * in `fix`.
+   */
   readonly remedies?: readonly Remedy[];
   /** The error that shows the cause. */
   readonly quote?: Quote;
@@ -13,10 +16,7 @@ export interface Advice {
 /** A repair that Quorate offers for a lab. The app shows it as a button, and the command line as a command. */
 export type Remedy =
   | {
-      /**
-       * What to do. `restore` is `quorate reconnect`, `flow` an action of the recipe, and `type` a command of the
-       * product.
-       */
+      /** What to do with the nodes. `restore` means to reconnect them, like `quorate reconnect`. */
       readonly do: 'start' | 'resume' | 'restore' | 'restart' | 'kill';
       /** The nodes to start, resume, reconnect, restart or kill. */
       readonly nodes: readonly string[];
@@ -24,8 +24,9 @@ export type Remedy =
       readonly caution?: string;
     }
   | {
+      /** Run an action of the recipe. */
       readonly do: 'flow';
-      /** The action of the recipe. */
+      /** The id of the action. */
       readonly flow: string;
       /** The node that it is for. */
       readonly node?: string;
@@ -40,14 +41,16 @@ export type Remedy =
       readonly caution?: string;
     }
   | {
+      /** Type a command in a node's terminal. */
       readonly do: 'type';
       /** A command of the product. Without a node, any member can run it. */
       readonly command: string;
       readonly node?: string;
     }
   | {
+      /** Complete a partly deployed lab, like `quorate finish`. */
       readonly do: 'finish';
-      /** The action after the deploy to continue with, counted from 1. */
+      /** The follow-up action to continue with, counted from 1. */
       readonly from?: number;
     }
   | { readonly do: 'add-member' }
@@ -95,8 +98,8 @@ export interface Warning extends Advice {
    */
   readonly unfinished?: true;
   /**
-   * Set if a link fault between `node` and these nodes could be the cause. An empty list stands for the leader. The
-   * warning is left out while such a link is cut.
+   * Set if a link fault could be the cause: one between `node` and these nodes or, if the list is empty, between `node`
+   * and the leader. The warning is left out while such a link is cut.
    */
   readonly peers?: readonly string[];
 }

@@ -14,12 +14,20 @@ type Findings = Pick<DataPreview, 'leftOut' | 'notes' | 'errors'>;
 const maxHarmlessErrors = 20;
 
 /** Formats the preview of `quorate data load`: what the files contain, what they replace, and the findings. */
-export const formatDataPreview = (lab: string, name: string, preview: DataPreview, add: boolean): readonly string[] => [
-  `${name}: ${preview.database}, ${preview.format}`,
-  ...withLabel(add ? 'It adds' : 'It has', [formatDataCounts(preview.has)]),
-  ...withLabel('Replaces', [`${formatDataCounts(preview.replaces)} in ${lab}`]),
-  ...formatDataFindings(preview),
-];
+export function formatDataPreview(
+  labName: string,
+  filesLabel: string,
+  preview: DataPreview,
+  addsToExistingData: boolean,
+): readonly string[] {
+  const { has: countsInFiles, replaces: countsInLab } = preview;
+  return [
+    `${filesLabel}: ${preview.database}, ${preview.format}`,
+    ...withLabel(addsToExistingData ? 'It adds' : 'It has', [formatDataCounts(countsInFiles)]),
+    ...withLabel('Replaces', [`${formatDataCounts(countsInLab)} in ${labName}`]),
+    ...formatDataFindings(preview),
+  ];
+}
 
 /** Formats the findings of a data load or save: what is left out, the notes, and the errors. */
 export function formatDataFindings({ leftOut, notes, errors }: Findings): readonly string[] {

@@ -13,7 +13,7 @@ import * as verbs from '../verbs.ts';
  */
 export async function runWithWorkbench<T>(
   baseContext: Pick<CliContext, 'json' | 'write' | 'signal'>,
-  command: (cli: CliContext, commands: typeof verbs) => Promise<T>,
+  command: (cli: CliContext, allVerbs: typeof verbs) => Promise<T>,
   targets?: EngineTargets,
 ): Promise<T> {
   // A command observes only the labs that it requests, and records no timeline of them.

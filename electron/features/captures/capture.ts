@@ -35,23 +35,24 @@ export class Capture {
   readonly facts: CaptureLabFacts;
   readonly cuts: CutHistory;
   #packetCount = 0;
-  #bytes: number = pcapSizes.header;
+  #pcapFileBytes: number = pcapSizes.header;
   #isLimitReached = false;
   #endCause: EndCause | null = null;
-  #ending: Promise<CaptureEnd> | null = null;
-  readonly #timer: NodeJS.Timeout;
+  #endResult: Promise<CaptureEnd> | null = null;
+  readonly #timeLimitTimer: NodeJS.Timeout;
   readonly #deduplicator: FrameDeduplicator | null;
 
-  constructor(private readonly parts: RunningCaptureDependencies) {
-    const { request, taps, poller, onNote } = parts;
-    this.facts = parts.facts;
+  constructor(private readonly deps: RunningCaptureDependencies) {
+    const { request, taps, poller, onNote } = deps;
+    this.facts = deps.facts;
     this.cuts = poller.cuts;
     const hasSeveralNodes = new Set(taps.map(({ point }) => point.node)).size > 1;
     this.#deduplicator = hasSeveralNodes ? new FrameDeduplicator() : null;
     const { seconds = captureLimits.seconds.usual } = request;
-    const endAtTimeLimit = () => this.#end({ reason: 'limit', text: `The time limit of ${seconds} s was reached.` });
-    this.#timer = setTimeout(endAtTimeLimit, seconds * 1000);
-    poller.follow(taps, { onNote, onEnd: (reason, text) => this.#end({ reason, text }) });
+    const endAtTimeLimit = () =>
+      this.#endInBackground({ reason: 'limit', text: `The time limit of ${seconds} s was reached.` });
+    this.#timeLimitTimer = setTimeout(endAtTimeLimit, seconds * 1000);
+    poller.follow(taps, { onNote, onEnd: (reason, text) => this.#endInBackground({ reason, text }) });
   }
 
   get packets(): number {
@@ -59,7 +60,7 @@ export class Capture {
   }
   /** The size of a pcap file with the packets so far. */
   get bytes(): number {
-    return this.#bytes;
+    return this.#pcapFileBytes;
   }
 
   /**
@@ -67,31 +68,31 @@ export class Capture {
    * tcpdump has exited.
    */
   stop(): Promise<CaptureEnd> {
-    return this.#finish({ reason: 'stopped', text: 'The capture was stopped.' });
+    return this.#endOnce({ reason: 'stopped', text: 'The capture was stopped.' });
   }
 
-  #end(cause: EndCause): void {
-    void this.#finish(cause);
+  #endInBackground(cause: EndCause): void {
+    void this.#endOnce(cause);
   }
 
   /** Ends the capture. Only the first call stops the taps, and later calls get the same result. */
-  #finish(cause: EndCause): Promise<CaptureEnd> {
+  #endOnce(cause: EndCause): Promise<CaptureEnd> {
     this.#endCause ??= cause;
-    this.#ending ??= this.#stopTaps(cause);
-    return this.#ending;
+    this.#endResult ??= this.#stopTaps(cause);
+    return this.#endResult;
   }
 
   async #stopTaps(cause: EndCause): Promise<CaptureEnd> {
-    const { taps, poller } = this.parts;
-    clearTimeout(this.#timer);
+    const { taps, poller } = this.deps;
+    clearTimeout(this.#timeLimitTimer);
     poller.close();
     const results = await Promise.allSettled(taps.map((tap) => tap.stop()));
     const failure = results.find((result) => result.status === 'rejected');
     const dropCounts = taps.flatMap(({ dropped }) => dropped ?? []);
-    const sum = dropCounts.reduce((a, b) => a + b, 0);
+    const totalDropped = dropCounts.reduce((a, b) => a + b, 0);
     // A sum of zero only proves that nothing was dropped if every tap has reported its count.
-    const isDropCountUnknown = sum === 0 && dropCounts.length < taps.length;
-    const dropped = isDropCountUnknown ? null : sum;
+    const isDropCountUnknown = totalDropped === 0 && dropCounts.length < taps.length;
+    const dropped = isDropCountUnknown ? null : totalDropped;
     if (failure === undefined) return { ...cause, dropped };
     return { reason: 'failed', text: `${cause.text} ${toWireError(failure.reason).message}`, dropped };
   }
@@ -101,11 +102,11 @@ export class Capture {
    * pause.
    */
   async *batches(): AsyncGenerator<readonly TappedPacket[]> {
-    const { taps, waitForTaps } = this.parts;
+    const { taps, waitForTaps } = this.deps;
     try {
       while (!this.#isLimitReached) {
         const haveAllTapsEnded = this.#endCause !== null && taps.every(({ hasEnded }) => hasEnded);
-        // `dueIn` is the time in ms until the next queued packet can be taken, or null if no packet is queued.
+        // `nextDueInMs` is null if no packet is queued.
         const { packets, dueIn } = takeOldestPackets(taps, performance.now());
         const batch: TappedPacket[] = [];
         for (const packet of packets) if (this.#isWanted(packet) && this.#countIfFits(packet)) batch.push(packet);
@@ -113,8 +114,8 @@ export class Capture {
         if (dueIn === null && haveAllTapsEnded) return;
         const isIdle = dueIn !== 0 && packets.length === 0;
         if (isIdle) await waitForTaps(dueIn ?? emptyQueueWaitMs);
-        // Yield to the event loop, so that after a stall of this process all taps can read before a packet counts as
-        // overdue.
+        // Yield to the event loop, so that every tap can read its pending output. Otherwise, after a stall of this
+        // process, a packet could be taken before an older one from another tap.
         await setImmediate();
       }
     } finally {
@@ -124,7 +125,7 @@ export class Capture {
 
   /** Whether a packet matches the request and is not a duplicate that another node has already reported. */
   #isWanted(packet: TappedPacket): boolean {
-    const { request, facts, poller } = this.parts;
+    const { request, facts, poller } = this.deps;
     // A capture of links only wants packets that go from one of the chosen nodes to another.
     if (request.link === true) {
       const { from, to } = resolveFrameEndpoints(parseFrameHeaders(packet.bytes), facts.nodeAt);
@@ -137,17 +138,17 @@ export class Capture {
   /** Counts a packet if it fits within the limits, and ends the capture once a limit is reached. */
   #countIfFits({ bytes: { length } }: TappedPacket): boolean {
     if (this.#isLimitReached) return false;
-    const { bytes: maxBytes = captureLimits.bytes.usual, packets: maxPackets = Infinity } = this.parts.request;
-    const fits = this.#bytes + pcapSizes.record + length <= maxBytes;
+    const { bytes: maxBytes = captureLimits.bytes.usual, packets: maxPackets = Infinity } = this.deps.request;
+    const fits = this.#pcapFileBytes + pcapSizes.record + length <= maxBytes;
     if (fits) {
       this.#packetCount++;
-      this.#bytes += pcapSizes.record + length;
+      this.#pcapFileBytes += pcapSizes.record + length;
     }
     this.#isLimitReached = !fits || this.#packetCount === maxPackets;
     const limitText = fits
       ? `limit of ${maxPackets} ${maxPackets === 1 ? 'packet' : 'packets'}`
       : `size limit of ${formatByteSize(maxBytes)}`;
-    if (this.#isLimitReached) this.#end({ reason: 'limit', text: `The ${limitText} was reached.` });
+    if (this.#isLimitReached) this.#endInBackground({ reason: 'limit', text: `The ${limitText} was reached.` });
     return fits;
   }
 }

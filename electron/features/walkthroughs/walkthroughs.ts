@@ -16,7 +16,7 @@ import { watchWalkthroughCards } from './watch-cards.ts';
  */
 export class Walkthroughs {
   readonly #sessions: WalkthroughSessions;
-  readonly #closing = new AbortController();
+  readonly #shutdown = new AbortController();
   readonly recorders: WalkthroughRecorders;
 
   constructor(private readonly deps: WalkthroughsDeps) {
@@ -26,7 +26,7 @@ export class Walkthroughs {
 
   /** See {@link startWalkthrough}. */
   start(input: CallInput<'walkthrough.start'>): Promise<CallOutput<'walkthrough.start'>> {
-    return startWalkthrough(input, { deps: this.deps, sessions: this.#sessions, signal: this.#closing.signal });
+    return startWalkthrough(input, { deps: this.deps, sessions: this.#sessions, signal: this.#shutdown.signal });
   }
 
   /** Shows another step, without changing the lab. */
@@ -35,14 +35,14 @@ export class Walkthroughs {
   }
 
   /**
-   * Brings the lab to the start of another step. Only Quorate's exit cancels it, because half a jump leaves a lab that
-   * matches no step.
+   * Brings the lab to the start of another step. The user cannot cancel this, because half a jump leaves a lab that
+   * matches no step. Only Quorate's exit aborts it.
    */
   async jump({ lab, step }: CallInput<'walkthrough.jump'>): Promise<void> {
-    await jumpToStep(await this.#sessions.require(lab), step, this.deps.client, this.#closing.signal);
+    await jumpToStep(await this.#sessions.require(lab), step, this.deps.client, this.#shutdown.signal);
   }
 
-  /** Runs the remaining commands of the current step for the user. {@link stop} interrupts that. */
+  /** Runs the remaining commands of the current step for the user. {@link stopSolving} interrupts that. */
   async solve(lab: string): Promise<void> {
     await solveStep(await this.#sessions.require(lab), this.deps.client);
   }
@@ -57,11 +57,12 @@ export class Walkthroughs {
    */
   async fill({ lab, command: id }: CallInput<'walkthrough.fill'>): Promise<CallOutput<'walkthrough.fill'>> {
     const session = await this.#sessions.require(lab);
-    await session.waitUntilReady(this.#closing.signal);
+    await session.waitUntilReady(this.#shutdown.signal);
     const command = session.commands.getById(id);
     if (command.node === null)
       throw new LabError('input/invalid', 'This is a command of Quorate.', { field: 'command' });
     session.commands.assertValuesKnown(command);
+    // Set the walkthrough's variables in the lab's terminals, where the command will run.
     await session.commands.shareVariables();
     const busyTerminals = this.deps.terminals.listBusyTerminalKeys(lab, command.node);
     return {
@@ -76,14 +77,15 @@ export class Walkthroughs {
    * done, because e.g. a second drill would break a second node.
    */
   async run({ lab, command: id }: CallInput<'walkthrough.run'>): Promise<void> {
-    const { signal } = this.#closing;
+    const { signal } = this.#shutdown;
     const session = await this.#sessions.require(lab);
     await session.waitUntilReady(signal);
     const { commands } = session;
-    const command = session.commands.getById(id);
+    const command = commands.getById(id);
     if (command.action === null)
       throw new LabError('input/invalid', 'This command belongs in a terminal.', { field: 'command' });
-    if (['running', 'done'].includes(commands.states.get(command).state)) return;
+    const hasAlreadyStarted = ['running', 'done'].includes(commands.states.get(command).state);
+    if (hasAlreadyStarted) return;
     // A deployment replaces the lab, so mark the session as busy, which keeps it open while its lab is gone.
     if (command.action.verb === 'deploy')
       await session.runOperation('deploy', async (onRun) => void (await commands.run(command, signal, { onRun })));
@@ -100,9 +102,8 @@ export class Walkthroughs {
   }
 
   /**
-   * Called when a lab with this name has been deployed. Stored progress that refers to an earlier lab of that name is
-   * detached from it. Nothing is detached if the lab has an open walkthrough, because that walkthrough has then
-   * replaced the lab itself.
+   * Called when a lab with this name has been deployed. Detaches any stored progress from an earlier lab of that name.
+   * Does nothing if the lab has an open walkthrough, because that walkthrough has then deployed the lab itself.
    * @returns a warning if the change could not be stored, otherwise null
    */
   async handleLabDeployed(lab: string): Promise<string | null> {
@@ -145,8 +146,8 @@ export class Walkthroughs {
   }
 
   /**
-   * Calls `onCards` with the cards of the walkthroughs for the Home screen, and again after each change of their
-   * progress or of the labs. Returns a function that unsubscribes.
+   * Calls `onCards` with the walkthroughs' entries for the Home screen, and again after each change of their progress
+   * or of the labs. Returns a function that unsubscribes.
    */
   watchCards(onCards: (cards: readonly WalkthroughCard[]) => void): () => void {
     return watchWalkthroughCards(this.deps, onCards);
@@ -154,7 +155,7 @@ export class Walkthroughs {
 
   /** Closes all sessions, and resolves when all progress is stored. */
   async close(): Promise<void> {
-    this.#closing.abort();
+    this.#shutdown.abort();
     this.recorders.close();
     this.#sessions.closeAll();
     await this.deps.progress.flush();

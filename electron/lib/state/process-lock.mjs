@@ -62,9 +62,9 @@ async function getLockAddresses(name) {
  *   the error to throw on timeout
  * @returns {Promise<T>}
  */
-export async function withProcessLock(name, work, { limit, tooLong }) {
-  const release = await takeProcessLock(name, limit);
-  if (release === null) throw tooLong();
+export async function withProcessLock(name, work, { limit: timeoutMs, tooLong: createTimeoutError }) {
+  const release = await takeProcessLock(name, timeoutMs);
+  if (release === null) throw createTimeoutError();
   try {
     return await work();
   } finally {

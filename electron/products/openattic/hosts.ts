@@ -8,11 +8,11 @@ import { postgresNetworks } from '../postgres/commands.ts';
  */
 const resolvableHostCount = 9;
 
-const shortName = (number: number) => `openattic${String(number).padStart(2, '0')}`;
+const formatShortHostName = (number: number) => `openattic${String(number).padStart(2, '0')}`;
 
 /** Returns the host name of a node, e.g. `openattic02.yourdomain.com` for `node-2`, as in openATTIC's documentation. */
 export const getOpenatticHostName = (node: string): string =>
-  `${shortName(Number(node.replace('node-', '')))}.yourdomain.com`;
+  `${formatShortHostName(Number(node.replace('node-', '')))}.yourdomain.com`;
 
 /** Describes the container of an openATTIC host. It can resolve the names of all other hosts, as it would with DNS. */
 export const openatticNodeKind = (image: string): NodeKind => ({
@@ -20,16 +20,24 @@ export const openatticNodeKind = (image: string): NodeKind => ({
   networks: postgresNetworks,
   needs: ['become-users'],
   pids: 256,
-  getHostNames: (addresses) => ({ hostname: getOpenatticHostName(addresses.node), hosts: otherHosts(addresses) }),
+  getHostNames: (addresses) => ({
+    hostname: getOpenatticHostName(addresses.node),
+    hosts: getOtherHostAddresses(addresses),
+  }),
 });
 
 /** Returns the addresses of the other hosts by their names. The address of node N ends in 10 + N. */
-function otherHosts({ number, address }: NodeAddresses): Readonly<Record<string, string>> {
-  const subnet = (address['mgmt'] ?? '').replace(/\d+$/, '');
-  const others = Array.from({ length: resolvableHostCount }, (_, index) => index + 1).filter(
-    (other) => other !== number,
+function getOtherHostAddresses({ number, address }: NodeAddresses): Readonly<Record<string, string>> {
+  const addressPrefix = (address['mgmt'] ?? '').replace(/\d+$/, '');
+  const otherNumbers = Array.from({ length: resolvableHostCount }, (_, index) => index + 1).filter(
+    (otherNumber) => otherNumber !== number,
   );
-  return Object.fromEntries(others.map((other) => [getOpenatticHostName(`node-${other}`), `${subnet}${10 + other}`]));
+  return Object.fromEntries(
+    otherNumbers.map((otherNumber) => [
+      getOpenatticHostName(`node-${otherNumber}`),
+      `${addressPrefix}${10 + otherNumber}`,
+    ]),
+  );
 }
 
 /** Returns the nodes that are registered as hosts in the shared database. */

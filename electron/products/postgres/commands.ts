@@ -19,7 +19,7 @@ const logFile = postgresServerLog.path;
 export const pidFile = '/var/run/postgresql/17-main.pid';
 
 /** The libpq password file of the user postgres, with the password of the role `replicator`. */
-const passwordFile = '/var/lib/postgresql/.pgpass';
+const replicatorPasswordFile = '/var/lib/postgresql/.pgpass';
 /** The libpq password file of root, with the password of the clients' role. */
 export const clientPasswordFile = '/root/.pgpass';
 
@@ -34,8 +34,8 @@ export const asPostgres = (node: string, ...args: readonly CommandArgument[]): N
  * Builds a `pg_ctl` command, which finds the data directory through Debian's configuration. `pg_ctlcluster` would do
  * the same, but takes two seconds longer to start a server.
  */
-const pgCtl = (node: string, verb: string, ...options: readonly string[]) =>
-  asPostgres(node, `${postgresBinFolder}/pg_ctl`, verb, `--pgdata=${postgresConfigFolder}`, ...options);
+const pgCtl = (node: string, subcommand: string, ...options: readonly string[]) =>
+  asPostgres(node, `${postgresBinFolder}/pg_ctl`, subcommand, `--pgdata=${postgresConfigFolder}`, ...options);
 
 export const startServer = (node: string) => pgCtl(node, 'start', `--log=${logFile}`);
 /** Builds a fast shutdown. A primary sends all its WAL to its standbys before it exits. */
@@ -46,8 +46,8 @@ export const stopServer = (node: string) => pgCtl(node, 'stop', '--mode=fast');
  */
 export const restartServer = (node: string) => pgCtl(node, 'restart', '--mode=immediate', `--log=${logFile}`);
 /**
- * Builds the command that kills a server which does not react to `pg_ctl`, with all its sessions. It returns when they
- * have exited.
+ * Builds the command that kills a server which does not react to `pg_ctl`, with all its sessions. The command waits
+ * until these processes have exited.
  */
 export const killServer = (node: string) =>
   asPostgres(node, 'sh', '-c', 'while pkill -KILL -x postgres; do sleep 0.1; done');
@@ -87,24 +87,23 @@ export const psqlQueryCommand = (node: string, statement: string): NodeCommand =
  * Returns the connection string with which a standby reaches its primary. The password comes from the standby's
  * password file.
  */
-export const buildPrimaryConninfo = (host: string) => `host=${host} port=5432 user=replicator`;
+export const buildPrimaryConninfo = (primaryHost: string) => `host=${primaryHost} port=5432 user=replicator`;
 
 /**
- * Builds the `pg_basebackup` command that copies the data of the primary at `host` into an empty directory, configured
- * as a standby.
+ * Builds the `pg_basebackup` command that copies the primary's data into an empty directory, configured as a standby.
  */
-export const baseBackupCommand = (node: string, host: string, folder = postgresDataFolder) =>
+export const baseBackupCommand = (node: string, primaryHost: string, folder = postgresDataFolder) =>
   asPostgres(
     node,
-    ...['pg_basebackup', `--host=${host}`, '--username=replicator', `--pgdata=${folder}`],
+    ...['pg_basebackup', `--host=${primaryHost}`, '--username=replicator', `--pgdata=${folder}`],
     ...['--write-recovery-conf', '--checkpoint=fast', '--no-sync'],
   );
 
 /**
- * Builds the `pg_rewind` command, which discards what this node has written since its timeline diverged from that of
- * the primary at `host`, and configures it as a standby. The server must be stopped.
+ * Builds the `pg_rewind` command, which discards what this node has written since its timeline diverged from the
+ * primary's, and configures the node as a standby. The server must be stopped.
  */
-export const rewindCommand = (node: string, host: string, ...options: readonly string[]) =>
+export const rewindCommand = (node: string, primaryHost: string, ...options: readonly string[]) =>
   asPostgres(
     node,
     ...[
@@ -112,12 +111,16 @@ export const rewindCommand = (node: string, host: string, ...options: readonly s
       `--target-pgdata=${postgresDataFolder}`,
       `--config-file=${postgresConfigFolder}/postgresql.conf`,
     ],
-    ...[`--source-server=${buildPrimaryConninfo(host)} dbname=postgres`, '--write-recovery-conf', ...options],
+    ...[`--source-server=${buildPrimaryConninfo(primaryHost)} dbname=postgres`, '--write-recovery-conf', ...options],
   );
 
-/** Builds the command that makes a running standby follow the primary at `host`. */
-export const followPrimaryCommand = (node: string, host: string) =>
-  psqlCommand(node, `ALTER SYSTEM SET primary_conninfo = '${buildPrimaryConninfo(host)}'`, 'SELECT pg_reload_conf()');
+/** Builds the command that makes a running standby follow a primary. */
+export const followPrimaryCommand = (node: string, primaryHost: string) =>
+  psqlCommand(
+    node,
+    `ALTER SYSTEM SET primary_conninfo = '${buildPrimaryConninfo(primaryHost)}'`,
+    'SELECT pg_reload_conf()',
+  );
 
 /** Builds the command that waits until the server of a starting node accepts sessions. */
 export const awaitServer = (node: string) => on(node, 'await-server');
@@ -141,12 +144,12 @@ export const retainWalCommand = (node: string) =>
 /**
  * Builds the command that writes the replication settings. Every node gets them, so that each can become the primary.
  */
-export function writeReplicationSettings(node: string, synchronous: boolean): NodeCommand {
+export function writeReplicationSettings(node: string, isSynchronous: boolean): NodeCommand {
   const lines = [
     "listen_addresses = '*'",
     `cluster_name = '${node}'`,
     `wal_keep_size = ${walKeepSize}`,
-    ...(synchronous ? [`synchronous_standby_names = '${anyStandby}'`] : []),
+    ...(isSynchronous ? [`synchronous_standby_names = '${anyStandby}'`] : []),
   ];
   return { ...on(node, 'tee', `${postgresConfigFolder}/conf.d/replication.conf`), stdin: [lines.join('\n')] };
 }
@@ -165,12 +168,12 @@ export function allowClients(node: string, clientRole: string): NodeCommand {
   return { ...on(node, 'tee', '-a', `${postgresConfigFolder}/pg_hba.conf`), stdin: [rules.join('\n')] };
 }
 
-const captureAsSecret = (name: string) => ({ capture: { name, secret: true } });
+const captureAsSecret = (captureName: string) => ({ capture: { name: captureName, secret: true } });
 
 /** Builds the command that generates a password and captures it as a secret, which is masked in all output. */
-export const generatePassword = (node: string, name: string): NodeCommand => ({
+export const generatePassword = (node: string, captureName: string): NodeCommand => ({
   ...on(node, 'openssl', 'rand', '-hex', '16'),
-  ...captureAsSecret(name),
+  ...captureAsSecret(captureName),
 });
 
 /** The names under which a plan captures the passwords of standbys and of clients. */
@@ -181,10 +184,13 @@ export const passwordCaptureNames = { replicator: 'replicator-password', client:
  * last colon.
  */
 export const capturePasswords = (node: string): readonly NodeCommand[] => [
-  { ...asPostgres(node, 'sed', 's/.*://', passwordFile), ...captureAsSecret(passwordCaptureNames.replicator) },
-  captureClientPassword(node),
+  {
+    ...asPostgres(node, 'sed', 's/.*://', replicatorPasswordFile),
+    ...captureAsSecret(passwordCaptureNames.replicator),
+  },
+  captureClientPasswordCommand(node),
 ];
-const captureClientPassword = (node: string): NodeCommand => ({
+const captureClientPasswordCommand = (node: string): NodeCommand => ({
   ...on(node, 'sed', 's/.*://', clientPasswordFile),
   ...captureAsSecret(passwordCaptureNames.client),
 });
@@ -192,7 +198,7 @@ const captureClientPassword = (node: string): NodeCommand => ({
 /** Builds the commands that store both captured passwords on a node, each in a file that only its owner can read. */
 export const writePasswords = (node: string, clientRole: string): readonly NodeCommand[] => [
   {
-    ...asPostgres(node, 'sh', '-c', `umask 077; cat >${passwordFile}`),
+    ...asPostgres(node, 'sh', '-c', `umask 077; cat >${replicatorPasswordFile}`),
     stdin: ['*:*:*:replicator:', { captured: passwordCaptureNames.replicator }],
   },
   {
@@ -209,7 +215,7 @@ export const ensurePasswordFiles = (node: string, clientRole: string): readonly 
   const createIfMissing = (file: string, role: string) =>
     `umask 077; test -s ${file} || echo "*:*:*:${role}:$(openssl rand -hex 16)" >${file}`;
   return [
-    asPostgres(node, 'sh', '-c', createIfMissing(passwordFile, 'replicator')),
+    asPostgres(node, 'sh', '-c', createIfMissing(replicatorPasswordFile, 'replicator')),
     on(node, 'sh', '-c', createIfMissing(clientPasswordFile, clientRole)),
   ];
 };
@@ -256,7 +262,7 @@ export function createRoles(node: string, clientRole: string | null): NodeComman
 export const createDatabase = (node: string, clientRole: string) =>
   on(node, 'env', 'PGOPTIONS=-c synchronous_commit=local', 'createdb', `--owner=${clientRole}`, clientRole);
 
-/** Like {@link createDatabase}, but does nothing if the database exists. */
+/** Like {@link createClientDatabaseCommand}, but does nothing if the database exists. */
 export const ensureClientDatabase = (node: string, clientRole: string): NodeCommand => ({
   ...on(node, 'env', 'PGOPTIONS=-c synchronous_commit=local', 'psql', '--set=ON_ERROR_STOP=1'),
   stdin: [

@@ -6,8 +6,8 @@ import { hasLogicalNetwork } from './logical/logical.ts';
 import { listBusNetworks } from './wires.ts';
 
 /**
- * A layer of the Cluster view that users can show and hide. `logical` is the one below the nodes: OVN's logical
- * network, or else the product's objects.
+ * A layer of the Cluster view that users can show and hide. `logical` is drawn below the nodes. It shows OVN's logical
+ * network, or else the product's *entities*: the objects that it stores, such as LXD's instances.
  */
 export type CanvasLayer = 'replication' | 'management' | 'tunnels' | 'logical';
 
@@ -15,23 +15,27 @@ type Recipe = Pick<RecipeInfo, 'objects'> | undefined;
 
 const words = labWords.layers;
 
+const isReplicatedDatabase = (view: LabView | null): boolean => view?.entities?.replicated === true;
+
 /**
- * Whether the layer below the nodes shows the objects of the product. The contents of a replicated database are only in
- * the side panel.
+ * Whether the `logical` layer shows the product's entities. The contents of a replicated database are only in the side
+ * panel.
  */
 export const shouldDrawEntities = (view: LabView, recipe: Recipe): boolean =>
-  recipe?.objects !== false && !hasLogicalNetwork(view) && view.entities?.replicated !== true;
+  recipe?.objects !== false && !hasLogicalNetwork(view) && !isReplicatedDatabase(view);
 
 /** Lists the layers of a lab with their titles. Before the first view arrives, returns the most common ones. */
 export function listCanvasLayers(view: LabView | null, recipe?: Recipe): readonly (readonly [CanvasLayer, string])[] {
   const networks = view?.networks ?? [];
-  const drawnNetworks = listBusNetworks(networks);
-  // The networks are drawn as horizontal lines, except for the underlay. A lab with an underlay has tunnels.
-  const hasTunnels = view === null || view.tunnels.length > 0 || networks.length > drawnNetworks.length;
+  const busNetworks = listBusNetworks(networks);
+  // Every network is drawn as a bus, except for the underlay, which carries the tunnels.
+  const hasUnderlay = networks.length > busNetworks.length;
+  const hasTunnels = view === null || view.tunnels.length > 0 || hasUnderlay;
+  const networkLayerTitle = busNetworks.length > 1 ? words.networks : (busNetworks[0]?.title ?? words.management);
   const hasStandbys = view?.databases.some((database) => !hasVotes(database)) === true;
   return [
     ...(hasStandbys ? ([['replication', labWords.replication.layer]] as const) : []),
-    ['management', drawnNetworks.length > 1 ? words.networks : (drawnNetworks[0]?.title ?? words.management)],
+    ['management', networkLayerTitle],
     ...(hasTunnels ? ([['tunnels', words.tunnels]] as const) : []),
     ...(view === null || hasLogicalNetwork(view) ? ([['logical', words.logical]] as const) : []),
     ...(view !== null && shouldDrawEntities(view, recipe) ? ([['logical', labWords.entities.layer]] as const) : []),
@@ -39,9 +43,9 @@ export function listCanvasLayers(view: LabView | null, recipe?: Recipe): readonl
 }
 
 /**
- * Returns which layers are shown until the user chooses. A lab that only replicates is drawn as a tree, which has no
- * room for the management network.
+ * Returns which layers are shown until the user chooses. A lab that is only a replicated database is drawn as a tree,
+ * which has no room for the management network.
  */
 export function getDefaultLayers(view: LabView | null): Readonly<Record<CanvasLayer, boolean>> {
-  return { replication: true, management: view?.entities?.replicated !== true, tunnels: true, logical: true };
+  return { replication: true, management: !isReplicatedDatabase(view), tunnels: true, logical: true };
 }

@@ -21,20 +21,19 @@
   const pageSize = 200;
   const words = captureWords.sequence;
   const lab = getLab();
-  const captures = getCapture();
+  const captureState = getCapture();
   const sequence = new LatestResponse<SequenceDiagram>();
   let chosenService = $state<string | null>(null);
   let foldsHeartbeats = $state(true);
-  let follows = $state(true);
+  let isFollowingEnd = $state(true);
   /** The index of the first row, fixed when the user scrolls up. It is ignored while the diagram follows its end. */
   let pinnedRowIndex = $state<number | null>(null);
 
-  /** `capture.decoded` lists the services whose messages could be decoded. */
-  const service = $derived(chosenService ?? capture.decoded[0] ?? null);
-  // `parties` are the senders and receivers, each with a column. `earlier` is the number of rows before the fetched
-  // ones, and so the index of the first fetched row.
-  const { parties, rows, earlier } = $derived(sequence.value ?? { parties: [], rows: [], earlier: 0 });
-  const from = $derived(follows ? null : pinnedRowIndex);
+  const decodedServices = $derived(capture.decoded);
+  const service = $derived(chosenService ?? decodedServices[0] ?? null);
+  // A party is a sender or receiver, and has a column.
+  const { parties, rows, earlier: earlierRowCount } = $derived(sequence.value ?? { parties: [], rows: [], earlier: 0 });
+  const firstRowIndex = $derived(isFollowingEnd ? null : pinnedRowIndex);
   let rowCount = $state(pageSize);
 
   $effect(() => {
@@ -46,19 +45,19 @@
       service,
       folds: foldsHeartbeats,
       count: rowCount,
-      ...(from === null ? {} : { from }),
+      ...(firstRowIndex === null ? {} : { from: firstRowIndex }),
     };
     sequence.submit(() => lab.client.call('capture.sequence', input));
   });
 
-  function setFollows(shouldFollow: boolean): void {
-    if (!shouldFollow && follows) pinnedRowIndex = earlier;
-    follows = shouldFollow;
+  function setFollowingEnd(shouldFollow: boolean): void {
+    if (!shouldFollow && isFollowingEnd) pinnedRowIndex = earlierRowCount;
+    isFollowingEnd = shouldFollow;
   }
 
   function showEarlier(): void {
-    pinnedRowIndex = Math.max(0, earlier - pageSize);
-    follows = false;
+    pinnedRowIndex = Math.max(0, earlierRowCount - pageSize);
+    isFollowingEnd = false;
     rowCount = Math.min(rowCount + pageSize, 2000);
   }
 </script>
@@ -66,18 +65,18 @@
 {#if service === null}
   <p class="none row sub">
     {capture.conversations.some(({ encrypted }) => encrypted) ? words.encrypted : words.none}
-    <Button small onclick={() => (captures.view = 'traffic')}>{words.instead}</Button>
+    <Button small onclick={() => (captureState.view = 'traffic')}>{words.instead}</Button>
   </p>
 {:else}
   {#if sequence.error !== null}<p class="none c-danger">{sequence.error}</p>{/if}
-  <FollowEnd name={words.of(service)} bind:follows={() => follows, setFollows}>
+  <FollowEnd name={words.of(service)} bind:follows={() => isFollowingEnd, setFollowingEnd}>
     <div class="diagram" style="--parties:{parties.length}">
       <div class="head">
         <select
           aria-label={captureWords.columns.service}
-          bind:value={() => service, (name) => ([chosenService, follows] = [name, true])}
+          bind:value={() => service, (name) => ([chosenService, isFollowingEnd] = [name, true])}
         >
-          {#each capture.decoded as name (name)}<option value={name}>{name}</option>{/each}
+          {#each decodedServices as name (name)}<option value={name}>{name}</option>{/each}
         </select>
         <div class="parties">
           {#each parties as party (party)}<b class="cut" title={party}>{party}</b>{/each}
@@ -85,14 +84,19 @@
         <label>
           <input
             type="checkbox"
-            bind:checked={() => !foldsHeartbeats, (shown) => ([foldsHeartbeats, follows] = [!shown, true])}
+            bind:checked={
+              () => !foldsHeartbeats,
+              (showsHeartbeats) => ([foldsHeartbeats, isFollowingEnd] = [!showsHeartbeats, true])
+            }
           />
           {words.unfold}
         </label>
       </div>
-      {#if earlier > 0}<p class="none"><Button small onclick={showEarlier}>{words.earlier(earlier)}</Button></p>{/if}
+      {#if earlierRowCount > 0}<p class="none">
+          <Button small onclick={showEarlier}>{words.earlier(earlierRowCount)}</Button>
+        </p>{/if}
       <ol>
-        {#each rows as row, index (earlier + index)}
+        {#each rows as row, index (earlierRowCount + index)}
           <SequenceRow {row} before={rows[index - 1]} {parties} firstMicros={capture.firstMicros} />
         {/each}
       </ol>

@@ -24,25 +24,28 @@ const labPartitionInput = v.strictObject({
 
 /** The calls for faults of links and disks. */
 export const faultCalls = {
-  /** `links.set` for one direction. */
+  /** Sets or repairs a single link, in one direction. */
   'link.set': v.strictObject({ lab: v.string(), ...linkInput.entries }),
   /**
-   * Sets or repairs many links at once, and returns when all are in effect. The first fault can build an image: see the
-   * topic `netImage`.
+   * Sets or repairs many links at once, and returns when all changes are in effect. The first fault may have to build
+   * the sidecar's image, whose progress the topic `netImage` reports.
    */
   'links.set': linksInput,
-  /** Splits a lab in one network (`NetworkView.role`) or in all. Replaces the earlier cuts. */
+  /** Partitions a lab in one network, named by its role, or in all networks. Replaces the earlier cuts. */
   'links.partition': labPartitionInput,
-  /** Ends all faults of links. */
+  /** Ends all link faults and disk faults. */
   'links.heal': v.strictObject(labAndForceFields),
-  /** What `links.set`, `links.partition` or `links.heal` would do with this input, or its refusal. Changes nothing. */
+  /**
+   * Returns what `links.set`, `links.partition` or `links.heal` would do with this input, or its refusal. Changes
+   * nothing.
+   */
   'links.preview': v.union([linksInput, labPartitionInput, labNameInput]),
   /**
-   * Tests the kernel features of an engine that link faults and captures need. Null if their image is missing, unless
-   * `build` is set.
+   * Tests whether the engine target `on` has the kernel features that link faults and captures need. Returns null if
+   * the sidecar's image is missing, unless `build` allows building it.
    */
   'links.check': v.strictObject({ on: v.optional(v.string()), build: v.optional(v.boolean()) }),
-  /** Breaks the disk of a node, or cuts its power. `links.heal` ends the persistent faults. */
+  /** Breaks the disk of a node, or cuts its power. */
   'disk.break': diskBreak,
 } as const;
 

@@ -18,9 +18,12 @@ export const maxRecipeFileBytes = 48 * 1024;
 export type BashScript = string;
 
 /**
- * A validated `recipe.yaml` with all defaults filled in. The file's maps are lists here, in the order of the file.
- * Every name that refers to another part exists. Apart from scripts, all texts are single lines of limited length
- * without control characters. `keys.ts` describes each key for authors.
+ * A validated `recipe.yaml` with all defaults filled in. Fields in this module are named like the YAML keys, which
+ * `keys.ts` describes for authors.
+ * - A YAML map is a list here, in the order of the file.
+ * - Every name that refers to another part of the recipe exists.
+ * - Apart from scripts, all texts are single lines of limited length without control characters.
+ * - A `user` of null means root.
  */
 export interface RecipeFile {
   readonly format: 1;
@@ -31,6 +34,7 @@ export interface RecipeFile {
   /** The size limits of a lab. `min` applies only to labs that form a cluster. */
   readonly nodes: { readonly default: number; readonly min: number; readonly max: number };
   readonly memoryMiB: number;
+  /** The privileges that the nodes need. */
   readonly needs: readonly { readonly need: NodeCapability; readonly reason: string }[];
   readonly settings: readonly Parameter[];
   readonly services: readonly FileService[];
@@ -54,7 +58,7 @@ export interface RecipeFile {
   readonly join: readonly FileStep[];
   /** The steps that run before the container of a node is removed. */
   readonly leave: readonly FileStep[];
-  /** The steps that run after the container of a node was removed. None of them has `on: node`. */
+  /** The steps that run on the remaining nodes after the container of a node was removed. */
   readonly forget: readonly FileStep[];
   readonly actions: readonly FileAction[];
   readonly upgrade: FileUpgrade | null;
@@ -88,7 +92,7 @@ export interface FileCause {
 export interface FileService {
   readonly name: string;
   readonly run: BashScript;
-  /** The user that runs it. Null means root, here and in every other `user` field of this file. */
+  /** The user that runs it. */
   readonly user: string | null;
 }
 
@@ -96,11 +100,13 @@ export interface FileService {
 export interface FileDatabase {
   readonly id: string;
   readonly title: string;
+  /** The abbreviated title. */
   readonly short: string;
   /** The replication method, shown beside the title, e.g. `Raft`. */
   readonly label: string;
+  /** `majority` if the members vote, and `primary` if standbys replicate from a primary. */
   readonly kind: 'majority' | 'primary';
-  /** The script that prints the node's status line. */
+  /** The script that prints the status line: one JSON object that describes the replica on this node. */
   readonly status: BashScript;
   /** The user that runs `status`, `kill`, `unreplicated` and `empty`. */
   readonly user: string | null;
@@ -124,20 +130,17 @@ export interface FileDatabase {
   readonly forwardsWrites: boolean;
   /** Only for `majority`: `freezes` if clients can still write without a quorum, but no failover takes place. */
   readonly withoutQuorum: 'freezes' | null;
-  /**
-   * Only for `primary`: the failover manager, or null if failover is manual. `needs` is the id of a `majority` database
-   * whose quorum it needs. `choosesNewest` means that it always promotes the newest available replica.
-   */
+  /** Only for `primary`: the failover manager, or null if failover is manual. */
   readonly promotedBy: {
     readonly title: string;
+    /** The id of a `majority` database whose quorum it needs. */
     readonly needs: string | null;
+    /** Whether it always promotes the newest available replica. */
     readonly choosesNewest: boolean;
   } | null;
-  /**
-   * Only with `promote`: `holdWrites` stops a primary from acknowledging writes, and `releaseWrites` undoes that.
-   * Either both are set or neither.
-   */
+  /** Only with `promote`: stops a primary from acknowledging writes. */
   readonly holdWrites: BashScript | null;
+  /** Undoes `holdWrites`. Either both are set or neither. */
   readonly releaseWrites: BashScript | null;
   /** Only for `primary`: prints a line for each part of a node's data that is not replicated. */
   readonly unreplicated: BashScript | null;
@@ -250,8 +253,9 @@ export interface FileAction {
  * usual image.
  */
 export interface FileUpgrade {
-  /** How `version` in the status line starts before the upgrade. `to` is how it starts afterwards. */
+  /** The prefix of `version` in the status line before the upgrade. */
   readonly from: string;
+  /** That prefix after the upgrade. */
   readonly to: string;
   readonly install: BashScript;
   readonly steps: readonly FileStep[];
@@ -263,27 +267,31 @@ export interface FileUpgrade {
 export interface FileRecovery {
   readonly steps: readonly FileStep[];
   /**
-   * How to read the log of the main database, if that database is of the kind `majority`. `lastWrite` prints the index
-   * of the last write in a copy of the log's `folder`. If `log` is null, the replicas cannot be compared.
+   * How to read the log of the main database, if that database is of the kind `majority`. Null if the replicas cannot
+   * be compared.
    */
-  readonly log: { readonly folder: string; readonly lastWrite: BashScript } | null;
+  readonly log: {
+    readonly folder: string;
+    /** Prints the index of the last write in a copy of the folder. */
+    readonly lastWrite: BashScript;
+  } | null;
 }
 
-/**
- * The key `data`: the scripts that save the main database to a file, and load such a file. `check` tests whether a file
- * can be loaded, `prepare` does the slow part of a load without clients seeing it, and `load` replaces the data. If
- * there are `switch` steps, `load` runs on every member, and those steps then make the members use the new data.
- * `discard` always runs last, and removes what the other scripts have left.
- */
+/** The key `data`: the scripts that save the main database to a file, and load such a file. */
 export interface FileData {
   readonly accepts: readonly DataFeature[];
   readonly save: BashScript;
+  /** Tests whether a file can be loaded. */
   readonly check: BashScript;
+  /** Does the slow part of a load, without clients seeing it. */
   readonly prepare: BashScript | null;
+  /** Replaces the data. If there are `switch` steps, it runs on every member. */
   readonly load: BashScript;
+  /** Always runs last, and removes what the other scripts have left. */
   readonly discard: BashScript | null;
-  /** The helper programs that an older image does not contain, by name. This is not a key of the file. */
+  /** Quorate's helper programs that an older image lacks, by name. This is not a YAML key. */
   readonly programs?: ReadonlyMap<string, string>;
+  /** The steps that make the members use the loaded data. */
   readonly switch: readonly FileStep[];
   readonly user: string | null;
 }
@@ -318,7 +326,7 @@ export interface FileCanary {
 }
 
 /**
- * One entry of `tests`: a state that `quorate recipe test` produces, and the verdict that it expects. At most one of
+ * One entry of `tests`: a state that `quorate recipe test` produces, and the headline that it expects. At most one of
  * `do` and `run` is set.
  */
 export interface FileTest {
@@ -331,8 +339,12 @@ export interface FileTest {
   readonly do: string | null;
   /** Valid values for some settings of that action. */
   readonly with: Readonly<Record<string, Setting>>;
+  /** The script that produces the state. */
   readonly run: BashScript | null;
-  /** Where `run` runs, and the node for `do` and `repair` if they need one. `follower` means any one follower. */
+  /**
+   * Where `run` runs. It is also the node for the actions `do` and `repair`, if they need one. `follower` means any one
+   * follower.
+   */
   readonly on: 'leader' | 'follower' | 'followers' | 'all';
   /** The id of an action that makes the lab healthy again. */
   readonly repair: string | null;

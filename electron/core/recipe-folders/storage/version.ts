@@ -6,8 +6,8 @@ import { tryParseJson } from '../../../lib/state/state-file.ts';
 import { isRecipeYamlPath } from './folder-files.ts';
 
 /**
- * The SHA-256 digests of a recipe folder: `build` covers the files from which the image is built, and `other` the rest,
- * apart from recipe.yaml.
+ * The SHA-256 digests of a recipe folder's files, apart from recipe.yaml. `build` covers the files from which the image
+ * is built, and `other` covers the rest.
  */
 export const folderDigestsSchema = v.object({ build: recipeHash, other: recipeHash });
 
@@ -15,8 +15,8 @@ const manifestSchema = v.object({ ...folderDigestsSchema.entries, text: v.string
 
 /**
  * The manifest of a recipe folder, which a lab stores in a label: the text of recipe.yaml, and the digests of the other
- * files. The version's hash is computed from it, so a label cannot pass for another version, and the image's tag is
- * known without the files.
+ * files. The hash that identifies the recipe's version is computed from the manifest, so a label cannot pass for
+ * another version.
  */
 export type RecipeManifest = v.InferOutput<typeof manifestSchema>;
 
@@ -30,8 +30,8 @@ export const isBuildFile = ({ path }: TarFile): boolean =>
 const sha256 = (content: string | Uint8Array) => createHash('sha256').update(content).digest('hex');
 
 /**
- * Hashes a list of files. This is unambiguous because names cannot contain line ends, and modes follow from the
- * content.
+ * Hashes a list of files as lines of digest and path. That is unambiguous, because a path cannot contain a line end.
+ * File modes are left out, because they follow from the content.
  */
 const hashFiles = (files: readonly TarFile[]) =>
   sha256(files.map(({ path, content }) => `${sha256(content)}  ${path}\n`).join(''));
@@ -51,7 +51,7 @@ export const computeVersionHash = ({ text, build, other }: RecipeManifest): stri
   sha256(`${sha256(text)}\n${build}\n${other}\n`);
 
 /** Parses the manifest in a lab's label. Returns null if it is damaged, or belongs to another version. */
-export function parseRecipeManifest(label: string | undefined, hash: string): RecipeManifest | null {
+export function parseRecipeManifest(label: string | undefined, versionHash: string): RecipeManifest | null {
   const result = v.safeParse(manifestSchema, tryParseJson(label ?? ''));
-  return result.success && computeVersionHash(result.output) === hash ? result.output : null;
+  return result.success && computeVersionHash(result.output) === versionHash ? result.output : null;
 }

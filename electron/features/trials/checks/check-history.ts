@@ -19,20 +19,15 @@ export interface HistoryCheckResult extends Pick<
   readonly clients: readonly Omit<ClientSummary, 'server' | 'why'>[];
 }
 
-/**
- * Returns when a write ended. `ms` is when it was sent, counted from the start of the experiment, and `took` is its
- * duration.
- */
-const getEndMs = ({ ms, took }: Write) => ms + took;
+/** Returns when a write ended, counted from the start of the experiment. */
+const getEndMs = ({ ms: sentAtMs, took: durationMs }: Write) => sentAtMs + durationMs;
 
 /**
  * Checks an experiment for lost writes and stale reads, by comparing the results that the clients received with the
- * rows that exist at the end. Each write inserts its own row, so this needs no search over orderings, and takes time
- * proportional to the history.
- * A write is *lost* if it was acknowledged but has no row, and *surviving* if it was acknowledged and has one. In the
- * result, `gaps` are the periods without a surviving write, and `points` are all writes, for the chart. Figures that
- * need the rows are null without `finalRead`.
- * @param finalRead null if the rows were not read, which makes the verdict `unknown`
+ * rows that exist at the end. Each write inserts its own row, so this needs no search over orderings. A write is *lost*
+ * if it was acknowledged but has no row, and *surviving* if it was acknowledged and has one.
+ * @param finalRead null if the rows were not read. The verdict is then `unknown`, and figures that need the rows are
+ *   null
  * @param durationMs how long the clients wrote
  */
 export function checkHistory(
@@ -41,7 +36,7 @@ export function checkHistory(
   durationMs: number,
 ): HistoryCheckResult {
   const checkedClients = history.map((client) => {
-    const presentRows = finalRead && (finalRead.get(client.node) ?? new Set<number>());
+    const presentRows = finalRead === null ? null : (finalRead.get(client.node) ?? new Set<number>());
     const lostWrites = new Set(presentRows === null ? [] : findLostWrites(client.writes, presentRows));
     const isLost = (write: Write) => lostWrites.has(write);
     const surviving = client.writes.filter((write) => write.result === 'acknowledged' && !isLost(write));
@@ -52,6 +47,7 @@ export function checkHistory(
   );
   const total = (key: keyof WriteOutcomeCounts) =>
     checkedClients.reduce((sum, { counts }) => sum + (counts[key] ?? 0), 0);
+  const ifRowsWereRead = (count: number) => (finalRead === null ? null : count);
   const [acknowledged, lost] = [total('acknowledged'), total('lost')];
   const canJudge = finalRead !== null && acknowledged !== 0;
   const verdictIfJudged = lost > 0 ? 'lost' : 'kept';
@@ -61,9 +57,9 @@ export function checkHistory(
       acknowledged,
       refused: total('refused'),
       unknown: total('unknown'),
-      lost: finalRead && lost,
-      unknownPresent: finalRead && total('unknownPresent'),
-      refusedPresent: finalRead && total('refusedPresent'),
+      lost: ifRowsWereRead(lost),
+      unknownPresent: ifRowsWereRead(total('unknownPresent')),
+      refusedPresent: ifRowsWereRead(total('refusedPresent')),
     },
     lost: checkedClients.flatMap(({ node, writes, isLost }) => groupLostWrites(node, writes, isLost)),
     gaps: findWriteGaps(
@@ -72,7 +68,7 @@ export function checkHistory(
     ),
     clients: checkedClients.map(({ node, writes, reads, counts }, index) => {
       const staleReadAges = (staleReadsByClient[index] ?? []).map(({ age }) => age);
-      const failedReads = reads.filter(({ has }) => has === null).length;
+      const failedReadCount = reads.filter(({ has: seenRangesByWriter }) => seenRangesByWriter === null).length;
       return {
         node,
         acknowledged: counts.acknowledged,
@@ -80,12 +76,13 @@ export function checkHistory(
         unknown: counts.unknown,
         lost: counts.lost,
         latency: computeLatency(writes),
-        reads: reads.length - failedReads,
-        failedReads,
-        staleReads: finalRead && staleReadAges.length,
+        reads: reads.length - failedReadCount,
+        failedReads: failedReadCount,
+        staleReads: ifRowsWereRead(staleReadAges.length),
         maxAge: staleReadAges.length === 0 ? null : staleReadAges.reduce((a, b) => Math.max(a, b)),
       };
     }),
+    // One point in the chart for each write.
     points: checkedClients.flatMap(({ node, writes, isLost }) =>
       writes.map((write) => ({ node, ms: write.ms, took: write.took, result: isLost(write) ? 'lost' : write.result })),
     ),
@@ -94,31 +91,31 @@ export function checkHistory(
 }
 
 /**
- * Returns a client's stale reads: those that miss a write which was acknowledged before the read began. Only writes
- * that survived to the end (`surviving`) count, because no server should have the lost ones. In a read, `has` holds the
- * ranges of write numbers that it saw for each writer, or null if it failed.
+ * Returns a client's stale reads: those that miss a write which was acknowledged before the read began. Only surviving
+ * writes count, because no server should have the lost ones.
  */
 function findStaleReads(
   { node, reads }: ClientHistory,
   writers: readonly { readonly node: string; readonly surviving: readonly Write[] }[],
 ): readonly StaleRead[] {
-  return reads.flatMap(({ ms, has }) => {
-    if (has === null) return [];
+  return reads.flatMap(({ ms: readAtMs, has: seenRangesByWriter }) => {
+    const hasReadFailed = seenRangesByWriter === null;
+    if (hasReadFailed) return [];
     const firstMissingWrites = writers.flatMap((writer) => {
-      const seenRanges = has[writer.node] ?? [];
+      const seenRanges = seenRangesByWriter[writer.node] ?? [];
       return findFirstMissing(writer.surviving, seenRanges) ?? [];
     });
-    // The age is how long before the read its oldest missing write was acknowledged. It is -Infinity if none is
-    // missing.
-    const ageMs = ms - Math.min(...firstMissingWrites.map(getEndMs));
-    return ageMs > 0 ? [{ node, ms, age: ageMs }] : [];
+    if (firstMissingWrites.length === 0) return [];
+    // The age is how long before the read its oldest missing write was acknowledged.
+    const ageMs = readAtMs - Math.min(...firstMissingWrites.map(getEndMs));
+    return ageMs > 0 ? [{ node, ms: readAtMs, age: ageMs }] : [];
   });
 }
 
 /**
- * Returns the first write whose number is in none of the ranges that a read returned. A client waits for each result
- * before its next write, so of the missing writes, this one was acknowledged first. Both lists must be sorted by
- * number.
+ * Returns the first write whose sequence number (`n`) is in none of the ranges that a read returned. A client waits for
+ * each result before its next write, so of the missing writes, this one was acknowledged first. Both lists must be
+ * sorted by number.
  */
 function findFirstMissing(writes: readonly Write[], ranges: readonly (readonly [number, number])[]): Write | undefined {
   let firstUnseen = writes[0];
@@ -156,7 +153,7 @@ function groupLostWrites(
       continue;
     }
     if (currentRange === null) {
-      // `first` and `last` are write numbers, and `from` and `to` times. The zeros are filled in below.
+      // `first` and `last` are sequence numbers, and `from` and `to` are times. The zeros are filled in below.
       currentRange = { node, count: 0, first: write.n, last: 0, from: getEndMs(write), to: 0 };
       ranges.push(currentRange);
     }
@@ -167,8 +164,7 @@ function groupLostWrites(
 
 /**
  * Returns the periods in which no client had a surviving write acknowledged, if they are long enough to count as a
- * pause. The threshold for a pause depends only on the default interval between writes (`pace`), not on their latency
- * (`roundTrip`).
+ * pause. The threshold for a pause depends only on the default interval between writes, not on their latency.
  */
 const findWriteGaps = (acknowledgedAtMs: readonly number[], durationMs: number): HistoryCheckResult['gaps'] =>
   splitTimeSpan(acknowledgedAtMs, { from: 0, to: durationMs }).filter(

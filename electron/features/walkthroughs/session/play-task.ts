@@ -20,21 +20,22 @@ type CheckViews = Readonly<Record<string, CheckView>>;
 
 /**
  * A check that misbehaved. `too-early`: it was already done before its commands ran. `open`: it was not done after they
- * ran. `view` is its state and message at that time.
+ * ran.
  */
 export interface CheckFault {
   readonly kind: 'too-early' | 'open';
   readonly check: WalkthroughCheck;
+  /** The check's state and message at that time. */
   readonly view: CheckView;
 }
 
-/** The outcome of playing a task: the commands with an unexpected outcome, and the checks that misbehaved. */
+/** The outcome of playing a task. */
 export interface TaskResult {
   readonly failed: readonly { readonly command: CommandBlock; readonly result: WalkthroughCommandResult }[];
   readonly faults: readonly CheckFault[];
 }
 
-/** What is needed to play a task. `run` runs one command. */
+/** What is needed to play a task. */
 export interface TaskPlayer {
   readonly shell: LabShell;
   readonly client: Pick<BackendClient, 'subscribe'>;
@@ -44,55 +45,59 @@ export interface TaskPlayer {
 
 /**
  * Plays one task of a walkthrough step, i.e. some commands and the checks that they fulfil. It runs the commands, and
- * verifies that the checks are unmet before and met after them.
+ * verifies that the checks are open before and done after them.
  */
 export async function playTask(task: WalkthroughTask, player: TaskPlayer): Promise<TaskResult> {
   const { shell, client, signal } = player;
-  const checks = watchChecks(task.checks, shell, client);
+  const watcher = watchChecks(task.checks, shell, client);
   try {
-    const statesBefore = await checks.until(areAllKnown, checkResultTimeoutMs, signal);
-    const tooEarlyFaults = listFaults(task.checks, statesBefore, 'too-early');
-    const failed: { command: CommandBlock; result: WalkthroughCommandResult }[] = [];
+    const viewsBefore = await watcher.until(areAllKnown, checkResultTimeoutMs, signal);
+    const tooEarlyViolations = listViolations(task.checks, viewsBefore, 'too-early');
+    const failedCommands: { command: CommandBlock; result: WalkthroughCommandResult }[] = [];
     for (const command of task.commands) {
       const result = await player.run(command);
-      if (!hasExpectedOutcome(command, result)) failed.push({ command, result });
+      if (!hasExpectedOutcome(command, result)) failedCommands.push({ command, result });
     }
-    // After a failed command, the checks are unlikely to be met, so only wait briefly.
-    const timeoutMs = failed.length > 0 ? checkResultTimeoutMs : doneTimeoutMs;
-    const statesAfter = await checks.until(areAllDone, timeoutMs, signal);
-    return { failed, faults: [...tooEarlyFaults, ...listFaults(task.checks, statesAfter, 'open')] };
+    // After a failed command, the checks are unlikely to get done, so only wait briefly.
+    const timeoutMs = failedCommands.length > 0 ? checkResultTimeoutMs : doneTimeoutMs;
+    const viewsAfter = await watcher.until(areAllDone, timeoutMs, signal);
+    return {
+      failed: failedCommands,
+      faults: [...tooEarlyViolations, ...listViolations(task.checks, viewsAfter, 'open')],
+    };
   } finally {
-    checks.close();
+    watcher.close();
   }
 }
 
 /**
  * Evaluates checks, and returns those that are not done at the end.
- * @param until when to end before the timeout: `answered` once all checks have a known state, `done` once all are done
+ * @param endCondition when to end before the timeout: `answered` once all checks have a known state, `done` once all
+ *   are done
  */
 export async function findOpenChecks(
   checks: readonly WalkthroughCheck[],
-  until: 'answered' | 'done',
+  endCondition: 'answered' | 'done',
   timeoutMs: number,
   { shell, client, signal }: Pick<TaskPlayer, 'shell' | 'client' | 'signal'>,
 ): Promise<readonly CheckFault[]> {
   if (checks.length === 0) return [];
-  const watched = watchChecks(checks, shell, client);
+  const watcher = watchChecks(checks, shell, client);
   try {
-    return listFaults(
+    return listViolations(
       checks,
-      await watched.until(until === 'done' ? areAllDone : areAllKnown, timeoutMs, signal),
+      await watcher.until(endCondition === 'done' ? areAllDone : areAllKnown, timeoutMs, signal),
       'open',
     );
   } finally {
-    watched.close();
+    watcher.close();
   }
 }
 
 const areAllKnown = (views: CheckViews) => Object.values(views).every(({ state }) => state !== 'unknown');
 const areAllDone = (views: CheckViews) => Object.values(views).every(({ state }) => state === 'done');
 
-function listFaults(
+function listViolations(
   checks: readonly WalkthroughCheck[],
   views: CheckViews,
   kind: CheckFault['kind'],
@@ -101,15 +106,21 @@ function listFaults(
     const view = views[check.id];
     if (view === undefined) return [];
     const isDone = view.state === 'done';
-    const isFault = kind === 'too-early' ? isDone : !isDone;
-    return isFault ? [{ kind, check, view }] : [];
+    const isViolation = kind === 'too-early' ? isDone : !isDone;
+    return isViolation ? [{ kind, check, view }] : [];
   });
 }
 
 /** Starts evaluating checks, and returns a handle to wait for their states. */
 function watchChecks(checks: readonly WalkthroughCheck[], shell: LabShell, client: Pick<BackendClient, 'subscribe'>) {
   let listener: (views: CheckViews) => void = () => undefined;
-  const live = new LiveChecks({ mayRun: () => true, shell, client, checks, onChange: (views) => listener(views) });
+  const liveChecks = new LiveChecks({
+    mayRun: () => true,
+    shell,
+    client,
+    checks,
+    onChange: (views) => listener(views),
+  });
   return {
     /**
      * Resolves with the checks' states once they satisfy `isWanted`, or at the timeout.
@@ -120,13 +131,13 @@ function watchChecks(checks: readonly WalkthroughCheck[], shell: LabShell, clien
       listener = (views) => {
         if (isWanted(views)) reached.resolve(views);
       };
-      listener(live.views);
+      listener(liveChecks.views);
       try {
-        return (await withFallback(reached.promise, timeoutMs, null, { signal })) ?? live.views;
+        return (await withFallback(reached.promise, timeoutMs, null, { signal })) ?? liveChecks.views;
       } finally {
         listener = () => undefined;
       }
     },
-    close: () => live.close(),
+    close: () => liveChecks.close(),
   };
 }

@@ -42,21 +42,19 @@ export function recoverLxdQuorumAction(dialect: LxdDialect): RecipeAction {
 }
 
 /**
- * Plans the recovery on `lab.node`, the survivor. The steps check what would be lost, stop the survivor's daemon, make
- * it the only voter, start it again, and remove the lost members. The same plan resumes an interrupted recovery.
+ * Plans the recovery on the chosen node, the survivor. The steps check what would be lost, stop the survivor's daemon,
+ * make it the only voter, start it again, and remove the lost members. The same plan resumes an interrupted recovery.
  */
 function planRecovery(dialect: LxdDialect, lab: NodeActionRequest): readonly Step[] {
   const { node } = lab;
-  // `gaveUp` lists the nodes that an interrupted recovery gave up. That recovery has passed its checks already, and may
-  // have removed some of the lost members.
+  // An interrupted recovery has passed its checks already, and may have removed some of the lost members.
   const isResumed = lab.gaveUp !== undefined;
-  // Throws if the lab is not in a state that calls for this recovery.
   if (!isResumed) refuseRecovery(lab);
   const lostNodes = listLostNodes(lab, node);
   const removesContainers = lab.settings.containers === true && lostNodes.length > 0;
   const members = isResumed && lab.view !== null ? withMembersNamedByNode(lab.view).members : [];
-  // A first run removes every lost member. A resumed run skips those that the member list no longer has.
-  const needsRemoval = (lostNode: string) => members.length === 0 || members.some(({ name }) => name === lostNode);
+  const canSkipRemovedMembers = members.length > 0;
+  const needsRemoval = (lostNode: string) => !canSkipRemovedMembers || members.some(({ name }) => name === lostNode);
   return [
     ...(isResumed ? [] : [checkRecoveryLossesStep(dialect, lab, lostNodes)]),
     commandsStep('list-database', 'List the database members from local data', [
@@ -83,7 +81,7 @@ function planRecovery(dialect: LxdDialect, lab: NodeActionRequest): readonly Ste
     commandsStep(
       'start',
       `Start the daemon of ${node}`,
-      [[...startLxdDaemon(dialect, node), waitReadyCommand(dialect, node, 200)]],
+      [[...startLxdDaemon(dialect, node), waitReadyCommand(dialect, node, /* timeoutSeconds */ 200)]],
       // From this step on, the recovery cannot be rolled back.
       { timeout: 210_000, noWayBack: {} },
     ),
@@ -133,16 +131,16 @@ function removeContainerSteps(lab: ActionRequest, lostNodes: readonly string[]):
 }
 
 /**
- * Returns those of the `lost` nodes that are still members or Raft servers. A server whose container is gone can only
- * be recognised by its address.
+ * Returns the lost nodes that are still members or Raft servers. A server whose container is gone can only be
+ * recognised by its address.
  */
 function listStillPresent(view: LabView, lostNodes: readonly string[], { subnets }: ActionRequest): readonly string[] {
   const servers =
     findDqliteDatabase(view)?.replicas.flatMap((replica) => (replica.answers ? replica.servers : [])) ?? [];
   return lostNodes.filter((lostNode) => {
     const addresses = Object.values(getNodeAddresses(lostNode, subnets).address).map((host) => `${host}:${apiPort}`);
-    const isServer = servers.some(({ address }) => addresses.includes(address));
-    return isServer || withMembersNamedByNode(view).members.some(({ name }) => name === lostNode);
+    const isRaftServer = servers.some(({ address }) => addresses.includes(address));
+    return isRaftServer || withMembersNamedByNode(view).members.some(({ name }) => name === lostNode);
   });
 }
 
@@ -151,17 +149,17 @@ function listStillPresent(view: LabView, lostNodes: readonly string[], { subnets
  * recovery keeps the list of its first run.
  */
 function listLostNodes(lab: ActionRequest, survivor: string): readonly string[] {
-  const { found, view, gaveUp } = lab;
-  if (gaveUp !== undefined) return gaveUp;
-  const responsive = new Set(
+  const { found, view, gaveUp: lostNodesOfFirstRun } = lab;
+  if (lostNodesOfFirstRun !== undefined) return lostNodesOfFirstRun;
+  const responsiveNodes = new Set(
     findDqliteDatabase(view)
       ?.replicas.filter(({ answers }) => answers)
       .map(({ node }) => node),
   );
-  const running = new Set(found.nodes.filter(({ state }) => state === 'running').map(({ node }) => node));
+  const runningNodes = new Set(found.nodes.filter(({ state }) => state === 'running').map(({ node }) => node));
   const members = view === null ? [] : withMembersNamedByNode(view).members;
   const allNodes = new Set([...members.map(({ name }) => name), ...found.nodes.map(({ node }) => node)]);
   return [...allNodes]
-    .filter((lostNode) => lostNode !== survivor && !(running.has(lostNode) && responsive.has(lostNode)))
+    .filter((node) => node !== survivor && !(runningNodes.has(node) && responsiveNodes.has(node)))
     .toSorted();
 }

@@ -96,7 +96,7 @@ const describers = new Map<string, (fields: Fields) => MessageDescription>([
  */
 export function describeRaftMessage({ method, params: [first] }: CapturedRpcRequest): ProtocolMessage {
   const fields = (typeof first === 'object' && first !== null ? first : {}) as Fields;
-  const { words, ...details } = describers.get(method)?.(fields) ?? {
+  const { words, ...details }: MessageDescription = describers.get(method)?.(fields) ?? {
     words: [formatMessageField(fields['comment']), formatTerm(fields)],
   };
   return {

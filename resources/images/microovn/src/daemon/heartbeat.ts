@@ -11,7 +11,7 @@ const INTERVAL_MS = 10_000;
 const PROBE_TIMEOUT_MS = 2000;
 /** The delay until the next round if a joining member did not respond. */
 const RETRY_DELAY_MS = 1000;
-/** A member counts as offline after missing this many rounds in a row. Restarting a node takes less than two. */
+/** A member counts as offline after missing this many rounds in a row. A node restarts in less than two rounds. */
 const MAX_MISSED_ROUNDS = 2;
 /** A new member that never responds is removed after this time. */
 const PENDING_TIMEOUT_MS = 60_000;
@@ -19,31 +19,33 @@ const PENDING_TIMEOUT_MS = 60_000;
 /**
  * The heartbeat of the MicroOVN cluster, which keeps the members' database roles (voter, stand-by, spare) up to date.
  * It runs on the member whose server leads the cluster database.
+ *
  * Each *round* probes all members, removes Raft servers that must not vote, and then records the new roles and deletes
- * expired tokens. A *regular* round runs every 10 s. An extra round runs when a member joins, starts or leaves, and
- * does not count as missed for a member that does not respond.
+ * expired tokens. A *regular* round runs every 10 s. An extra round runs when a member joins, starts or leaves. Only
+ * regular rounds count towards a member's missed rounds.
+ *
  * A member's `assignment` is the role that it should have. Its `role` is the one in effect, which is `PENDING` for a
  * new member. Each member applies its own assignment, and then updates its `role`.
  */
 export class Heartbeat {
   readonly #missedRoundsByMember = new Map<string, number>();
-  /** The strays of the previous regular round. A stray is the address of a Raft server that belongs to no voter. */
-  #previousStrays: ReadonlySet<string> = new Set();
+  /** The addresses of the Raft servers that belonged to no voter in the previous regular round. */
+  #previousStrayAddresses: ReadonlySet<string> = new Set();
   #membershipSignature = '';
-  #running = false;
+  #isRoundRunning = false;
   #isRoundRequested = false;
-  #stopped = false;
+  #isStopped = false;
   #retryTimer: NodeJS.Timeout | null = null;
   readonly #regularTimer: NodeJS.Timeout;
 
   constructor(private readonly member: LocalMember) {
     member.database.onChange(() => this.#onDatabaseChange());
-    this.#regularTimer = setInterval(() => void this.#run(/* isRegularRound */ true), INTERVAL_MS);
+    this.#regularTimer = setInterval(() => void this.#requestRound(/* isRegularRound */ true), INTERVAL_MS);
     this.#regularTimer.unref();
   }
 
   stop(): void {
-    this.#stopped = true;
+    this.#isStopped = true;
     clearInterval(this.#regularTimer);
     if (this.#retryTimer !== null) clearTimeout(this.#retryTimer);
   }
@@ -59,26 +61,26 @@ export class Heartbeat {
     const signature = snapshot.members.map(({ name, started, leaving }) => `${name} ${started} ${leaving}`).join(',');
     if (signature === this.#membershipSignature) return;
     this.#membershipSignature = signature;
-    void this.#run(/* isRegularRound */ false);
+    void this.#requestRound(/* isRegularRound */ false);
   }
 
-  /** Runs a round. If one is already running, another one follows it instead of running concurrently. */
-  async #run(isRegularRound: boolean): Promise<void> {
+  /** Runs a round. If one is already running, the new one follows it. */
+  async #requestRound(isRegularRound: boolean): Promise<void> {
     this.#isRoundRequested = true;
-    if (this.#running) return;
-    this.#running = true;
-    while (this.#isRoundRequested && !this.#stopped) {
+    if (this.#isRoundRunning) return;
+    this.#isRoundRunning = true;
+    while (this.#isRoundRequested && !this.#isStopped) {
       this.#isRoundRequested = false;
       try {
-        await this.#round(isRegularRound);
+        await this.#runRound(isRegularRound);
       } catch (error) {
         writeDaemonLog(`heartbeat: ${describeThrownValue(error)}`);
       }
     }
-    this.#running = false;
+    this.#isRoundRunning = false;
   }
 
-  async #round(isRegularRound: boolean): Promise<void> {
+  async #runRound(isRegularRound: boolean): Promise<void> {
     const { database, identity } = this.member;
     const initialSnapshot = database.snapshot;
     if (!database.isLeader || initialSnapshot === null) return;
@@ -92,18 +94,20 @@ export class Heartbeat {
       if (respondingNames.has(name)) this.#missedRoundsByMember.delete(name);
       else if (isRegularRound) this.#missedRoundsByMember.set(name, (this.#missedRoundsByMember.get(name) ?? 0) + 1);
     }
-    if (this.#stopped || !database.isLeader) return;
+    if (this.#isStopped || !database.isLeader) return;
     await this.#removeServers(database.snapshot ?? initialSnapshot, respondingNames, isRegularRound);
     await database.change((snapshot) => this.#planUpdates(snapshot, respondingNames, identity.name));
     // On a busy machine, a joining member can miss its first round. It should not have to wait for the next
     // regular one.
-    if (initialSnapshot.members.some(({ name, role }) => role === 'PENDING' && !respondingNames.has(name)))
-      this.#scheduleRetry();
+    const hasUnresponsiveNewMember = initialSnapshot.members.some(
+      ({ name, role }) => role === 'PENDING' && !respondingNames.has(name),
+    );
+    if (hasUnresponsiveNewMember) this.#scheduleRetry();
   }
 
   #scheduleRetry(): void {
     if (this.#retryTimer !== null) clearTimeout(this.#retryTimer);
-    this.#retryTimer = setTimeout(() => void this.#run(/* isRegularRound */ false), RETRY_DELAY_MS);
+    this.#retryTimer = setTimeout(() => void this.#requestRound(/* isRegularRound */ false), RETRY_DELAY_MS);
     this.#retryTimer.unref();
   }
 
@@ -118,9 +122,9 @@ export class Heartbeat {
 
   /**
    * Computes the role that each member should have. A member that is leaving and still responds is treated as already
-   * gone. While there is such a member, only members that responded in this round count as online.
+   * gone. While such a member exists, another member only counts as online if it responded in this round.
    */
-  #assignRoles(
+  #computeAssignments(
     snapshot: ClusterContents,
     respondingNames: ReadonlySet<string>,
   ): ReadonlyMap<string, AssignedMemberRole> {
@@ -145,12 +149,12 @@ export class Heartbeat {
     ownName: string,
   ): readonly OvsdbOperation[] {
     const now = Date.now();
-    const roles = this.#assignRoles(snapshot, respondingNames);
+    const assignments = this.#computeAssignments(snapshot, respondingNames);
     const updates = snapshot.members.flatMap((member) => {
       const hasJoinTimedOut =
         member.role === 'PENDING' && !respondingNames.has(member.name) && member.joined < now - PENDING_TIMEOUT_MS;
       if (hasJoinTimedOut) return [deleteMember(member.name)];
-      const assignment = roles.get(member.name);
+      const assignment = assignments.get(member.name);
       const changedColumns: { [column: string]: string | number } = {};
       if (respondingNames.has(member.name)) changedColumns['last_heartbeat'] = now;
       if (assignment !== undefined && assignment !== member.assignment) changedColumns['assignment'] = assignment;
@@ -169,9 +173,8 @@ export class Heartbeat {
   }
 
   /**
-   * Removes the Raft servers of offline members that lose their vote.
-   * A regular round also compares Raft's servers with the voters. It removes servers that belong to no voter, and makes
-   * a voter rejoin if its server was removed by hand.
+   * Removes the Raft servers of offline members that lose their vote. A regular round also reconciles Raft's servers
+   * with the voters.
    */
   async #removeServers(
     snapshot: ClusterContents,
@@ -179,9 +182,10 @@ export class Heartbeat {
     isRegularRound: boolean,
   ): Promise<void> {
     const { server, database } = this.member;
-    const roles = this.#assignRoles(snapshot, respondingNames);
+    const assignments = this.#computeAssignments(snapshot, respondingNames);
     for (const other of snapshot.members) {
-      if (other.role === 'voter' && roles.get(other.name) !== 'voter' && !respondingNames.has(other.name)) {
+      const losesVote = other.role === 'voter' && assignments.get(other.name) !== 'voter';
+      if (losesVote && !respondingNames.has(other.name)) {
         writeDaemonLog(`heartbeat: ${other.name} is offline and loses its vote`);
         await server.kickMember(other.address);
       }
@@ -190,19 +194,20 @@ export class Heartbeat {
     const serverAddresses = await server.listRaftAddresses();
     const voters = snapshot.members.filter((other) => other.assignment === 'voter' || other.role === 'voter');
     const voterAddresses = new Set(voters.map((other) => toRaftAddress(other.address)));
-    const strays = serverAddresses.filter((address) => !voterAddresses.has(address));
-    // Remove a stray server only when it is seen in two rounds in a row.
-    for (const address of strays) {
-      if (!this.#previousStrays.has(address)) continue;
+    const strayAddresses = serverAddresses.filter((address) => !voterAddresses.has(address));
+    // Remove a server that belongs to no voter only when it is seen in two rounds in a row.
+    for (const address of strayAddresses) {
+      if (!this.#previousStrayAddresses.has(address)) continue;
       writeDaemonLog(`heartbeat: ${address} belongs to no voter and is removed`);
       await server.kickServer(address);
     }
-    this.#previousStrays = new Set(strays);
+    this.#previousStrayAddresses = new Set(strayAddresses);
     const votersWithoutServer = voters.filter(
       ({ name, role, address }) =>
-        role === 'voter' && roles.get(name) === 'voter' && !serverAddresses.includes(toRaftAddress(address)),
+        role === 'voter' && assignments.get(name) === 'voter' && !serverAddresses.includes(toRaftAddress(address)),
     );
-    // Such a member keeps its assignment as a voter, so recording it as a spare makes it join Raft again.
+    // Someone has removed these voters' servers by hand. Their assignment stays `voter`, so recording the role `spare`
+    // makes them join Raft again.
     if (votersWithoutServer.length > 0)
       await database.change(() => votersWithoutServer.map((other) => updateMember(other.name, { role: 'spare' })));
   }
