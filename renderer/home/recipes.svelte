@@ -73,8 +73,8 @@
               {#each recipes as recipe (recipe.kind)}
                 <RecipeRow
                   {recipe}
-                  enabled={shell.canDeploy && deployingKind === null}
-                  busy={deployingKind === recipe.kind}
+                  canDeploy={shell.canDeploy && deployingKind === null}
+                  isDeploying={deployingKind === recipe.kind}
                   onDeploy={() => void deploy(recipe)}
                   onOptions={() => onOptions(recipe)}
                 />

@@ -3,27 +3,28 @@ import type { RecipeCard } from '../../shared/model/recipe-card.ts';
 import type { LabDocuments } from '../../shared/rpc/calls/lab-calls.ts';
 
 /**
- * Builds the request for a new lab like an existing one: the same request without its name, and with the lab's files as
- * text settings. Leaves out settings that the recipe does not have any more, and the actions that ran after the deploy,
- * which were meant for the existing lab only.
+ * Builds the request for a new lab like an existing one. It leaves out the lab's name, its follow-ups, and settings
+ * that the recipe no longer has.
  */
 export function buildRedeployRequest(
   recipe: Pick<RecipeCard, 'parameters'>,
   { request, documents }: LabDocuments,
 ): Partial<LabRequest> {
-  const fileSettings = documents.flatMap(({ setting, text }) =>
+  // A document of the lab can be the value of a setting, such as a configuration file.
+  const settingsFromDocuments = documents.flatMap(({ setting, text }) =>
     setting === undefined ? [] : [[setting, text] as const],
   );
   const parameterKeys = new Set(recipe.parameters.map(({ key }) => key));
-  const settings = Object.entries({ ...request.settings, ...Object.fromEntries(fileSettings) }).filter(([key]) =>
-    parameterKeys.has(key),
-  );
-  const { nodes, memoryMiB, on, vm } = request;
+  const supportedSettings = Object.entries({
+    ...request.settings,
+    ...Object.fromEntries(settingsFromDocuments),
+  }).filter(([key]) => parameterKeys.has(key));
+  const { nodes, memoryMiB, on: engineTarget, vm: usesVirtualMachines } = request;
   return {
     nodes,
     memoryMiB,
-    settings: Object.fromEntries(settings),
-    ...(on === undefined ? {} : { on }),
-    ...(vm ? { vm } : {}),
+    settings: Object.fromEntries(supportedSettings),
+    ...(engineTarget === undefined ? {} : { on: engineTarget }),
+    ...(usesVirtualMachines ? { vm: usesVirtualMachines } : {}),
   };
 }

@@ -12,7 +12,7 @@
 <!-- An inline error message, shown beside the control that caused it. -->
 <p class="t12" role="alert">
   <Mark kind="danger" size={14} />
-  <span><RichText advice text={[error.message, error.fix ?? ''].join(' ').trim()} /></span>
+  <span><RichText isAdvice text={[error.message, error.fix ?? ''].join(' ').trim()} /></span>
 </p>
 
 <style>

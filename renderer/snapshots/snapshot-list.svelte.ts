@@ -5,13 +5,13 @@ import type { Shell } from '../lib/shell.svelte.ts';
 
 /**
  * A reactive list of the snapshots of one lab or of all labs. The backend has no subscription topic for them, so they
- * are reloaded when a run begins or ends, or a lab is created or removed.
+ * are reloaded whenever the labs, the runs or the engine's state change.
  */
 export class SnapshotList {
   #all = $state.raw<readonly Snapshot[] | null>(null);
   #error = $state.raw<WireError | null>(null);
   /** The labs that a run was changing when the list was last requested. */
-  #busyLabs: readonly string[] = [];
+  #labsBusyAtRequest: readonly string[] = [];
   /** The sequence number of the newest request. Responses to earlier ones are ignored. */
   #lastRequestId = 0;
 
@@ -34,7 +34,7 @@ export class SnapshotList {
     const snapshotName = this.#all?.find((snapshot) => snapshot.lab === lab && snapshot.restoring === true)?.name;
     // If a run was changing the lab when the list was requested, that run may have finished the restore since. So
     // report nothing until the next response.
-    return this.#busyLabs.includes(lab) ? undefined : snapshotName;
+    return this.#labsBusyAtRequest.includes(lab) ? undefined : snapshotName;
   }
 
   async reload(): Promise<void> {
@@ -44,7 +44,7 @@ export class SnapshotList {
     try {
       const snapshots = await this.shell.client.call('snapshot.list', this.lab === undefined ? {} : { lab: this.lab });
       if (requestId !== this.#lastRequestId) return;
-      this.#busyLabs = busyLabs;
+      this.#labsBusyAtRequest = busyLabs;
       this.#all = snapshots;
       this.#error = null;
     } catch (thrown) {
@@ -54,13 +54,14 @@ export class SnapshotList {
 
   /** Creates the effect that keeps the list up to date. Call it during a component's initialisation. */
   readonly follow = (): void => {
-    // Join into strings, so that unchanged labs and runs do not cause a new request.
-    const labs = $derived(this.shell.stores.labs?.map(({ name }) => name).join(' '));
-    const runs = $derived(this.shell.stores.runs?.map(({ id, state }) => `${id} ${state}`).join(' '));
-    const engine = $derived(this.shell.stores.engine?.state);
+    // Join into strings, so that unchanged labs and runs do not rerun the effect.
+    const labsKey = $derived(this.shell.stores.labs?.map(({ name }) => name).join(' '));
+    const runsKey = $derived(this.shell.stores.runs?.map(({ id, state }) => `${id} ${state}`).join(' '));
+    const engineState = $derived(this.shell.stores.engine?.state);
     $effect(() => {
-      // Snapshots can only be loaded once there is an engine.
-      if (engine !== undefined && labs !== undefined && runs !== undefined) untrack(() => void this.reload());
+      // Reading the three values makes the effect rerun when one of them changes.
+      const areStoresLoaded = engineState !== undefined && labsKey !== undefined && runsKey !== undefined;
+      if (areStoresLoaded) untrack(() => void this.reload());
     });
   };
 }

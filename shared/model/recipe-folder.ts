@@ -1,11 +1,15 @@
 import * as v from 'valibot';
 import type { ValidationProblem } from '../walkthrough/walkthrough.ts';
 
-/**
- * The limits of a recipe folder. `uploadBytes` is the lower limit in a browser. A browser reveals no paths, so it has
- * to send the files themselves, in one call of at most 1 MiB.
- */
-export const folderLimits = { bytes: 128 * 1024 * 1024, files: 1000, uploadBytes: 600 * 1024 } as const;
+/** The limits of a recipe folder. */
+export const folderLimits = {
+  bytes: 128 * 1024 * 1024,
+  files: 1000,
+  /**
+   * Replaces `bytes` in a browser, which reveals no paths and so must upload the files in one call of at most 1 MiB.
+   */
+  uploadBytes: 600 * 1024,
+} as const;
 
 /** Whether a file is ignored in a recipe folder: hidden files such as `.git` and `.env`, and editors' backups. */
 export const isIgnoredRecipeFile = (name: string): boolean =>
@@ -22,11 +26,14 @@ export interface RecipeVersion {
   /** The SHA-256 of its files. */
   readonly hash: string;
   /**
-   * `shipped` with Quorate, `added` to the list, read from a `folder` without being added, or only known from a `lab`
-   * or snapshot.
+   * Where this version comes from:
+   * - `shipped`: it is part of Quorate.
+   * - `added`: the user has added it to the list of recipes.
+   * - `folder`: it was read from a folder, without being added.
+   * - `lab`: it is only known from a lab or a snapshot.
    */
   readonly origin: 'shipped' | 'added' | 'folder' | 'lab';
-  /** The absolute path that it was read from. Missing if it is shipped, was uploaded, or that is not known. */
+  /** The absolute path of its folder. Missing for a shipped or uploaded recipe, and if the path is unknown. */
   readonly folder?: string;
   /** The last `quorate recipe test` of this version on this machine. Missing if there was none. */
   readonly test?: RecipeTestResult;
@@ -36,13 +43,13 @@ export interface RecipeVersion {
 export const isUserRecipe = ({ version }: { readonly version?: RecipeVersion }): boolean =>
   version !== undefined && version.origin !== 'shipped';
 
-/** The stored result of a run of `quorate recipe test`. */
+/** The stored result of `quorate recipe test`. */
 export interface RecipeTestResult {
   /** Whether no case has failed. */
   readonly passed: boolean;
   /**
-   * Which cases have run. `quick` and `part` (`--only`) leave out cases, so their pass does not replace the result of a
-   * run with more cases.
+   * Which cases have run: all, those of `--quick`, or those selected by `--only` (`part`). A passed test with a smaller
+   * scope does not replace the stored result of a test with a larger one.
    */
   readonly scope: 'full' | 'quick' | 'part';
   /** Milliseconds since 1970. */
@@ -51,32 +58,32 @@ export interface RecipeTestResult {
   readonly cases: number;
   /** Titles of the cases that have failed. */
   readonly failed: readonly string[];
-  /** E.g. where the verdict promises too little. */
+  /** Findings that fail no case, e.g. that the headline is more pessimistic than necessary. */
   readonly warnings: readonly string[];
 }
 
-const texts = v.pipe(v.array(v.string()), v.readonly());
+const stringList = v.pipe(v.array(v.string()), v.readonly());
 
 export const recipeTestResult: v.GenericSchema<RecipeTestResult> = v.object({
   passed: v.boolean(),
   scope: v.picklist(['full', 'quick', 'part']),
   endedAt: v.number(),
   cases: v.number(),
-  failed: texts,
-  warnings: texts,
+  failed: stringList,
+  warnings: stringList,
 });
 
 /** Identifies the recipe to review. */
 export const recipeSource = v.union([
-  /** A folder or its `recipe.yaml`, absolute. */
+  /** The absolute path of a folder or of its `recipe.yaml`. */
   v.strictObject({ path: v.string() }),
-  /** The files of a folder. Their paths are relative to it, with `/`. */
+  /** The uploaded files of a folder, with relative paths that are separated by `/`. */
   v.strictObject({
     files: v.pipe(v.array(v.strictObject({ path: v.string(), base64: v.string() })), v.maxLength(folderLimits.files)),
   }),
   /** The name of a shipped or added recipe. */
   v.strictObject({ name: v.string() }),
-  /** The hash of a version, e.g. the `recipeVersion` of the error `input/unapproved`. */
+  /** The hash of a version, e.g. from the field `recipeVersion` of an `input/unapproved` error. */
   v.strictObject({ hash: recipeHash }),
 ]);
 export type RecipeSource = v.InferOutput<typeof recipeSource>;
@@ -100,17 +107,20 @@ export interface RecipeReview extends RecipeVersion {
   readonly name: string;
   readonly title: string;
   readonly summary: string;
-  /** Whether it may run. Shipped recipes and new versions of a trusted folder may. */
+  /**
+   * Whether this version may run. Shipped recipes, and new versions in a trusted folder, need no approval by the user.
+   */
   readonly approved: boolean;
-  /** The Dockerfile, `recipe.yaml` with all scripts, then the others. */
+  /** In this order: the Dockerfile, `recipe.yaml` (which contains the scripts), and the other files. */
   readonly files: readonly ReviewedFile[];
-  /** Set if only `recipe.yaml` is known, from a lab. Its image may exist, but cannot be built. */
+  /** Set if Quorate only has the `recipe.yaml` that a lab has stored. The recipe's image then cannot be built. */
   readonly partial?: true;
   readonly privileges: readonly ReviewedPrivilege[];
-  /** The version with this name that was approved last, to which `change`, `difference` and `isNew` refer. */
+  /** The last approved version of the recipe with this name. Files and privileges are compared with that version. */
   readonly earlier?: { readonly hash: string; readonly removedFiles: readonly string[] };
   /**
-   * The hash of the added recipe with this name, if that is another version. Adding this one replaces it for new labs.
+   * The hash of the added recipe with this name, if that is another version. If the reviewed version is added, new labs
+   * use it instead.
    */
   readonly replaces?: string;
 }
@@ -126,18 +136,18 @@ export interface ReviewedFile {
 }
 
 export interface ReviewedPrivilege {
-  /** E.g. `net-admin`. */
+  /** The name of the privilege, e.g. `net-admin`. */
   readonly need: string;
-  /** What it allows, in Quorate's words. */
+  /** Quorate's description of what the privilege allows. */
   readonly text: string;
-  /** The author's reason. */
+  /** Why the recipe needs the privilege, according to its author. */
   readonly reason: string;
   /**
-   * `network` is highlighted. `host` is only granted in virtual machines, or after `recipe.approve` has named it in
-   * `allow`.
+   * How far the privilege reaches. The review highlights `network` privileges. A `host` privilege is only granted in
+   * virtual machines, or if the user has listed it in {@link recipeApproval}.
    */
   readonly level: 'usual' | 'network' | 'host';
-  /** For `host`: set if it has already been allowed. */
+  /** Set if this is a `host` privilege that the user has already allowed. */
   readonly allowed?: true;
   readonly isNew?: true;
 }
@@ -145,11 +155,11 @@ export interface ReviewedPrivilege {
 /** The user's approval of a version, after seeing its review. */
 export const recipeApproval = v.strictObject({
   hash: recipeHash,
-  /** Also lists it under its name, in place of an earlier version. */
+  /** Whether to add the version to the list of recipes as well, in place of an earlier version with its name. */
   add: v.optional(v.boolean()),
-  /** Also approves later versions in its folder, as long as they need no more privileges. */
+  /** Whether to approve later versions in the same folder as well, as long as they need no more privileges. */
   trustFolder: v.optional(v.boolean()),
-  /** The privileges of the level `host` that it gets in containers. */
+  /** The `host` privileges that the recipe is granted in containers. */
   allow: v.optional(v.array(v.string())),
 });
 export type RecipeApproval = v.InferOutput<typeof recipeApproval>;

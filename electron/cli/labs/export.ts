@@ -16,18 +16,16 @@ export async function exportLab(cli: CliContext, lab: string): Promise<void> {
   if (currentLab === null) throw createUnknownLabError(lab);
   const { recipes } = cli;
   const labFile = exportLabFile(currentLab, getLabRecipe(recipes, currentLab.request, currentLab.found).info);
-  const { card, changed: changeSinceDeploy } = await cli.client.call('lab.recipe', { lab });
-  // A recipe folder is exported as its path, because a deploy finds a folder by name only if the user has added that
-  // folder.
-  const folder = card?.version?.origin === 'folder' ? card.version.folder : undefined;
-  const exportedFile = { ...labFile, recipe: folder ?? labFile.recipe };
+  const { card: recipeCard, changed: recipeChangeText } = await cli.client.call('lab.recipe', { lab });
+  // A recipe folder that the user has not added to the list of recipes cannot be deployed by name, so export its path.
+  const unlistedFolder = recipeCard?.version?.origin === 'folder' ? recipeCard.version.folder : undefined;
+  const exportedFile = { ...labFile, recipe: unlistedFolder ?? labFile.recipe };
   printResult(cli, 'export', exportedFile, () => [formatLabFile(exportedFile).replace(/\n$/, '')]);
-  // `changeSinceDeploy` is a sentence about the lab's recipe version. It is set if a new lab would get a different
-  // version.
+  // Warn if a new lab would get another version of the recipe than this lab has.
   const folderHasLabVersion =
-    folder !== undefined && findFolderVersion(recipes, folder) === currentLab.request.recipeVersion;
-  if (changeSinceDeploy !== undefined && !folderHasLabVersion)
-    printNote(cli, `warning: ${changeSinceDeploy} A lab from this file does not get it.`);
+    unlistedFolder !== undefined && findFolderVersion(recipes, unlistedFolder) === currentLab.request.recipeVersion;
+  if (recipeChangeText !== undefined && !folderHasLabVersion)
+    printNote(cli, `warning: ${recipeChangeText} A lab from this file does not get it.`);
   // Validate the exported file as a deploy would.
   try {
     readRequest({ ...labFile, recipeVersion: currentLab.request.recipeVersion }, { recipes, takenNames: [] });

@@ -18,38 +18,36 @@ const featureLabels: Readonly<Record<KernelCheck['ability'], string>> = {
   capture: 'packet capture',
 };
 
-/**
- * Tests the kernel of each container engine that is ready.
- * @param shouldBuild whether to build the sidecar image if it is missing
- */
+/** Tests the kernel of each container engine that is ready. */
 export async function checkKernelSupport(
   cli: CliContext,
   targets: readonly EngineTargetInfo[],
-  shouldBuild: boolean,
+  shouldBuildSidecarImage: boolean,
 ): Promise<readonly KernelSupport[]> {
-  const kernels: KernelSupport[] = [];
-  for (const { name: place, health } of targets) {
+  const supportOfTargets: KernelSupport[] = [];
+  for (const { name: targetName, health } of targets) {
     if (health?.state !== 'ready' || health.engine === 'vm' || health.engine === 'incus') continue;
-    const checkLinks = () => cli.client.call('links.check', { on: place, build: shouldBuild }, cli.signal);
-    const checks = await (shouldBuild ? withSidecarBuildProgress(cli, checkLinks) : checkLinks()).catch(
-      (thrown: unknown) => {
-        const { code, message: why } = toWireError(thrown);
-        if (code === 'cancelled' || code.startsWith('image/')) throw thrown;
-        // Any other failure is reported as the reason why none of the features works.
-        return kernelAbilities.map((ability) => ({ ability, works: false, why }));
-      },
-    );
-    kernels.push({ place, checks });
+    const runChecks = () =>
+      cli.client.call('links.check', { on: targetName, build: shouldBuildSidecarImage }, cli.signal);
+    const pendingChecks = shouldBuildSidecarImage ? withSidecarBuildProgress(cli, runChecks) : runChecks();
+    supportOfTargets.push({ place: targetName, checks: await pendingChecks.catch(toFailedChecks) });
   }
-  return kernels;
+  return supportOfTargets;
+}
+
+/** Reports an error as the reason why none of the features works. Rethrows a cancellation and an image error. */
+function toFailedChecks(thrown: unknown): readonly KernelCheck[] {
+  const { code, message } = toWireError(thrown);
+  if (code === 'cancelled' || code.startsWith('image/')) throw thrown;
+  return kernelAbilities.map((ability) => ({ ability, works: false, why: message }));
 }
 
 /** Formats the kernel checks of one engine target. */
-export function formatKernelSupport({ place, checks }: KernelSupport): string[] {
+export function formatKernelSupport({ place: targetName, checks }: KernelSupport): string[] {
   if (checks === null)
-    return [`links on ${place}: not tried; \`quorate doctor --links\` builds their image and tries them`];
+    return [`links on ${targetName}: not tried; \`quorate doctor --links\` builds their image and tries them`];
   return [
-    `links on ${place}:`,
+    `links on ${targetName}:`,
     ...checks.map(({ ability, works, why }) => `  ${featureLabels[ability]}: ${works ? 'yes' : `no (${why})`}`),
   ];
 }

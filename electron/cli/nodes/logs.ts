@@ -30,8 +30,8 @@ export async function runLogsCommand(
   const { file = null, level = null } = options;
   await requireEngine(cli);
   const node = await resolveNodeArgument(cli, lab, nodeArg);
-  let printedNotes: readonly string[] = [];
-  // Prints the lines of a batch to stdout, and any of its notes that the previous batch did not have to stderr.
+  let previousNotes: readonly string[] = [];
+  // Prints the lines of a batch to stdout, and its new notes (such as "a log cannot be read") to stderr.
   const printBatch = ({ lines, files, notes, completeFrom }: LogBatch) => {
     if (file !== null && !files.includes(file))
       throw new LabError('input/unknown', `${lab} has no log "${file}".`, {
@@ -44,8 +44,8 @@ export async function runLogsCommand(
       ? [`A log is too long, so lines before ${new Date(completeFrom).toISOString()} are missing.`]
       : [];
     const noteTexts = [...notes.map(({ text }) => text), ...truncationNotes];
-    for (const text of noteTexts) if (!printedNotes.includes(text)) printNote(cli, text);
-    printedNotes = noteTexts;
+    for (const text of noteTexts) if (!previousNotes.includes(text)) printNote(cli, text);
+    previousNotes = noteTexts;
     const fileColumnWidth = file === null ? Math.max(...files.map(({ length }) => length)) : 0;
     const matchingLines = filterLogs(lines, { file, level, since });
     cli.write(
@@ -57,17 +57,20 @@ export async function runLogsCommand(
   let unsubscribe = () => {};
   try {
     return await new Promise<number>((resolve, reject) => {
-      const cancel = () => (options.follow ? resolve(0) : reject(new LabError('cancelled', 'Cancelled.')));
-      if (cli.signal.aborted) return cancel();
-      cli.signal.addEventListener('abort', cancel);
+      const onInterrupt = () => (options.follow ? resolve(0) : reject(new LabError('cancelled', 'Cancelled.')));
+      if (cli.signal.aborted) return onInterrupt();
+      cli.signal.addEventListener('abort', onInterrupt);
       const onBatch = (batch: LogBatch) => {
         try {
           printBatch(batch);
-          if (options.follow !== true) resolve(batch.notes.some(({ failed }) => failed) ? 1 : 0);
+          if (options.follow === true) return;
+          const hasUnreadableLog = batch.notes.some(({ failed }) => failed);
+          resolve(hasUnreadableLog ? 1 : 0);
         } catch (error) {
           reject(error as Error);
         }
       };
+      // With `long`, the first batch reaches further back.
       const input = { lab, long: true, ...(node === undefined ? {} : { node }) };
       unsubscribe = cli.client.subscribe('logs', input, onBatch, (error) =>
         error === null ? resolve(0) : reject(fromWireError(error)),
@@ -92,14 +95,15 @@ const ageRange = { unit: 'ms', min: 0, max: Infinity, allowsFractions: true, nee
  * @throws LabError 'input/invalid'
  */
 export function parseSinceOption(text: string, now: Millis): Millis {
-  const age = parseAmount(text, ageRange);
+  const parsedAge = parseAmount(text, ageRange);
   // Matches `2026-01-31`, `2026-01-31T14:05…` and `2026-01-31 14:05…`.
-  const isTime = /^\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d|$)/.test(text);
+  const looksLikeTime = /^\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d|$)/.test(text);
   // Add a time of day, because `Date.parse` takes a date alone as midnight in UTC rather than local time.
-  const time = text.length === 'YYYY-MM-DD'.length ? `${text}T00:00` : text.replace(' ', 'T');
-  const atFromAge = 'value' in age ? now - age.value : NaN;
-  const at = isTime ? Date.parse(time) : atFromAge;
-  if (!Number.isNaN(at)) return at;
+  const isoTime = text.length === 'YYYY-MM-DD'.length ? `${text}T00:00` : text.replace(' ', 'T');
+  if (looksLikeTime) {
+    const timestamp = Date.parse(isoTime);
+    if (!Number.isNaN(timestamp)) return timestamp;
+  } else if ('value' in parsedAge) return now - parsedAge.value;
   throw new LabError('input/invalid', `\`--since\` must be an age or a time, not "${text}".`, {
     field: 'since',
     fix: 'An age is a number with its unit: ms, s, min, h or d. A time looks like 2026-01-31T14:05:00Z.',

@@ -8,7 +8,7 @@ export type HasPersisted = (key: string, durationMs: number) => boolean;
 export interface RoundOptions {
   /**
    * True if all data that the problems depend on has arrived. Problems in the first such round count as persistent at
-   * once, so that a single inspection of a lab shows them. Only problems that begin later are debounced.
+   * once, so that a single inspection of a lab shows them.
    */
   readonly isComplete?: boolean;
 }
@@ -16,8 +16,8 @@ export interface RoundOptions {
 /** Debounces warnings: tracks how long each problem has persisted, so that a short interruption causes no warning. */
 export class ProblemDebouncer {
   #sinceByProblem: ReadonlyMap<string, Millis> = new Map();
-  #wasComplete = false;
-  #waiting = false;
+  #hasHadAllData = false;
+  #hasPendingProblems = false;
   #stopTimer: () => void = () => {};
 
   /** @param onDue called when the next problem has persisted long enough, so that another round is needed */
@@ -25,30 +25,30 @@ export class ProblemDebouncer {
 
   /** True if, in the last round, some problem had not persisted long enough yet. */
   get waiting(): boolean {
-    return this.#waiting;
+    return this.#hasPendingProblems;
   }
 
   /**
-   * Runs one round: calls `check`, which reports all current problems through its argument. A problem that `check` does
-   * not report is forgotten.
+   * Runs one round. `findProblems` must call `hasPersisted` for each current problem. All other problems are forgotten.
    */
-  round<T>(now: Millis, check: (hasPersisted: HasPersisted) => T, { isComplete = false }: RoundOptions = {}): T {
-    const skipsDebounce = isComplete && !this.#wasComplete;
+  round<T>(now: Millis, findProblems: (hasPersisted: HasPersisted) => T, { isComplete = false }: RoundOptions = {}): T {
+    const skipsDebounce = isComplete && !this.#hasHadAllData;
     const currentSinceByProblem = new Map<string, Millis>();
-    let nextDueMs = Number.POSITIVE_INFINITY;
-    const result = check((key, durationMs) => {
+    let msUntilNextDue = Number.POSITIVE_INFINITY;
+    const result = findProblems((key, durationMs) => {
       // A problem that has existed since minus infinity has persisted for any duration.
       const since = skipsDebounce ? Number.NEGATIVE_INFINITY : (this.#sinceByProblem.get(key) ?? now);
       currentSinceByProblem.set(key, since);
       const remainingMs = since + durationMs - now;
-      if (remainingMs > 0) nextDueMs = Math.min(nextDueMs, remainingMs);
+      if (remainingMs > 0) msUntilNextDue = Math.min(msUntilNextDue, remainingMs);
       return remainingMs <= 0;
     });
     this.#sinceByProblem = currentSinceByProblem;
-    this.#wasComplete ||= isComplete;
-    this.#waiting = Number.isFinite(nextDueMs);
+    this.#hasHadAllData ||= isComplete;
+    this.#hasPendingProblems = Number.isFinite(msUntilNextDue);
     this.#stopTimer();
-    if (this.#waiting && this.onDue !== undefined) this.#stopTimer = nodeTimers.after(nextDueMs, this.onDue);
+    if (this.#hasPendingProblems && this.onDue !== undefined)
+      this.#stopTimer = nodeTimers.after(msUntilNextDue, this.onDue);
     return result;
   }
 

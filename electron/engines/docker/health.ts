@@ -60,17 +60,14 @@ export interface EngineFacts {
   readonly apiVersion: string | undefined;
 }
 
-/** Quorate targets the API of Docker 20.10 (1.41) to 25 (1.44). Later engines still support 1.44. */
+/** Quorate targets the API of Docker 20.10 (1.41) to 25 (1.44). */
 const newestKnownApiVersion = '1.44';
 
-const selinuxSetting = 'container_use_devices';
+const selinuxDeviceBoolean = 'container_use_devices';
 
 /**
- * Queries an engine for its version, kind (Docker or Podman), resources and unsupported features. It reads the version
- * first, then the engine's properties. For an engine on this machine, it also checks what could hinder nodes there: the
- * tun device, the firewall, SELinux and IPv6.
- * @param options `tried`: the lines for `health.tried`, which say which addresses were probed. `isLocal`: whether the
- *   engine runs on this machine
+ * Queries an engine for its version, kind (Docker or Podman), resources and unsupported features. For an engine on this
+ * machine, it also checks what could hinder nodes there: the tun device, the firewall, SELinux and IPv6.
  * @throws LabError 'engine/unreachable' | 'engine/denied', within 12 s
  */
 export async function readEngineFacts(
@@ -78,35 +75,37 @@ export async function readEngineFacts(
   { tried, isLocal }: { readonly tried: readonly string[]; readonly isLocal: boolean },
 ): Promise<EngineFacts> {
   // dockerode's `version` and `info` cannot choose the API version, and their types lack Podman's fields.
-  const version = await api.json<VersionResponse>({
+  const versionResponse = await api.json<VersionResponse>({
     method: 'GET',
     path: '/version',
     purpose: 'read its version',
     timeout: 6000,
   });
-  const apiVersion = chooseVersion(version);
+  const apiVersion = chooseApiVersion(versionResponse);
   const infoPath = apiVersion === undefined ? '/info' : `/v${apiVersion}/info`;
-  const isPodman = (version.Components ?? []).some(({ Name: name }) => /podman/i.test(name));
-  const call = { method: 'GET', purpose: 'read its properties', timeout: 6000 } as const;
+  const isPodman = (versionResponse.Components ?? []).some(({ Name: name }) => /podman/i.test(name));
+  const infoRequestOptions = { method: 'GET', purpose: 'read its properties', timeout: 6000 } as const;
   const [info, podmanInfo] = await Promise.all([
-    api.json<InfoResponse>({ ...call, path: infoPath }),
-    isPodman ? api.json<PodmanInfoResponse>({ ...call, path: '/v4.0.0/libpod/info', acceptedStatuses: [404] }) : null,
+    api.json<InfoResponse>({ ...infoRequestOptions, path: infoPath }),
+    isPodman
+      ? api.json<PodmanInfoResponse>({ ...infoRequestOptions, path: '/v4.0.0/libpod/info', acceptedStatuses: [404] })
+      : null,
   ]);
   const hasSecurityOption = (name: string) =>
     (info.SecurityOptions ?? []).some((option) => option.split(',')[0] === `name=${name}`);
   const rootless = hasSecurityOption('rootless') || info.Rootless === true;
   const isOnThisLinuxMachine = isLocal && process.platform === 'linux';
-  const title = isPodman ? 'Podman' : 'Docker';
+  const engineTitle = isPodman ? 'Podman' : 'Docker';
   const tunProblem = isOnThisLinuxMachine && rootless ? await findTunProblem() : null;
-  // A local socket can also lead into a virtual machine or a container, which has its own firewall and SELinux policy.
-  // Matching host names rule that out.
+  // An engine behind a local socket can still run in a virtual machine or a container, with another firewall and
+  // SELinux policy. If it has this machine's host name, it does not.
   const sharesHostPolicies = isOnThisLinuxMachine && info.Name === hostname();
   const allUnsupportedFeatures = [
     ...(sharesHostPolicies && isPodman && !rootless ? await detectForwardingProblems() : []),
     ...(sharesHostPolicies && hasSecurityOption('selinux') ? await detectSelinuxProblems() : []),
     ...(sharesHostPolicies ? await detectIpv6Problems() : []),
     ...listUnsupportedFeatures({
-      title,
+      title: engineTitle,
       rootless,
       tun: tunProblem,
       ...(podmanInfo === null ? readDockerSetup(info) : readPodmanSetup(podmanInfo, rootless)),
@@ -116,13 +115,13 @@ export async function readEngineFacts(
   const health: EngineHealth = {
     state: 'ready',
     engine: isPodman ? 'podman' : 'docker',
-    version: version.Version,
-    apiVersion: version.ApiVersion,
+    version: versionResponse.Version,
+    apiVersion: versionResponse.ApiVersion,
     cores: info.NCPU,
     memoryMiB: Math.round(info.MemTotal / (1024 * 1024)),
     ...(hasSecurityOption('apparmor') ? { appArmor: true as const } : {}),
     tried,
-    message: `${title} ${version.Version} is ready.`,
+    message: `${engineTitle} ${versionResponse.Version} is ready.`,
     fix: '',
     ...buildHealthNotes(allUnsupportedFeatures),
   };
@@ -152,7 +151,7 @@ const readPodmanSetup = ({ host }: PodmanInfoResponse, rootless: boolean): Engin
  * Chooses the newest API version that both the engine and Quorate support, or undefined if the engine's version cannot
  * be parsed. A version is needed because paths without one are deprecated (Engine API, "Versioning").
  */
-function chooseVersion({
+function chooseApiVersion({
   ApiVersion: engineNewestVersion,
   MinAPIVersion: engineOldestVersion,
 }: VersionResponse): string | undefined {
@@ -167,25 +166,28 @@ function chooseVersion({
 }
 
 /**
- * Detects whether SELinux prevents containers from opening devices, which it does even for devices that the engine
- * grants. Nodes with Open vSwitch need `/dev/net/tun`.
- * @param read reads a file in `/sys/fs/selinux`, or returns null if it is missing
+ * Detects whether SELinux prevents containers from opening devices, even those that the engine grants. Nodes with Open
+ * vSwitch need `/dev/net/tun`.
+ * @param readSelinuxFile reads a file in `/sys/fs/selinux`, or returns null if it is missing
  */
 export async function detectSelinuxProblems(
-  read: (file: string) => Promise<string | null> = (file) =>
+  readSelinuxFile: (file: string) => Promise<string | null> = (file) =>
     readFile(`/sys/fs/selinux/${file}`, 'utf8').catch(() => null),
 ): Promise<readonly UnsupportedFeature[]> {
-  const [enforce, deviceSetting] = await Promise.all([read('enforce'), read(`booleans/${selinuxSetting}`)]);
-  const onlyLogsDenials = enforce?.startsWith('0') === true;
-  // The file of a boolean has the format `CURRENT PENDING`, e.g. `0 0`.
-  const forbidsDevices = deviceSetting?.startsWith('0') === true;
+  const [enforceFile, deviceBooleanFile] = await Promise.all([
+    readSelinuxFile('enforce'),
+    readSelinuxFile(`booleans/${selinuxDeviceBoolean}`),
+  ]);
+  const onlyLogsDenials = enforceFile?.startsWith('0') === true;
+  // The file of an SELinux boolean holds its current and its pending value, e.g. `0 0`.
+  const forbidsDevices = deviceBooleanFile?.startsWith('0') === true;
   if (onlyLogsDenials || !forbidsDevices) return [];
   return [
     {
       abilities: ['tun'],
       message: 'SELinux does not let nodes use network devices.',
       why: 'The virtual switch in a node needs /dev/net/tun. Without it, the node has no chassis and no tunnels.',
-      fix: `sudo setsebool -P ${selinuxSetting}=true`,
+      fix: `sudo setsebool -P ${selinuxDeviceBoolean}=true`,
     },
   ];
 }

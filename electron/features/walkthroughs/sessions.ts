@@ -18,30 +18,29 @@ import { migrateProgress } from './storage/shipped-progress.ts';
  * closes when its lab is destroyed.
  */
 export class WalkthroughSessions {
-  readonly #byLab = new Map<string, WalkthroughSession>();
-  /** By lab: the function that stops watching the session's file. */
+  readonly #sessionsByLab = new Map<string, WalkthroughSession>();
   readonly #unwatchFileByLab = new Map<string, () => void>();
   readonly #listeners = new Set<{
     readonly lab: string;
     readonly follow: (session: WalkthroughSession | null) => void;
   }>();
   /**
-   * The labs of sessions that have appeared in the list of labs. A lab that is missing from the list only counts as
-   * destroyed if it is in this set, because a new lab takes a moment to appear.
+   * The labs of sessions that have appeared in the list of labs. Only these count as destroyed when they are missing
+   * from the list, because a new lab takes a moment to appear.
    */
-  readonly #seenLabs = new Set<string>();
+  readonly #labsOnceListed = new Set<string>();
   #unwatchLabs: (() => void) | null = null;
 
   constructor(private readonly deps: WalkthroughsDeps) {}
 
   /** Returns the session of a lab, if one is open. */
   get(lab: string): WalkthroughSession | undefined {
-    return this.#byLab.get(lab);
+    return this.#sessionsByLab.get(lab);
   }
 
   closeAll(): void {
     this.#unwatchLabs?.();
-    for (const lab of [...this.#byLab.keys()]) this.close(lab);
+    for (const lab of [...this.#sessionsByLab.keys()]) this.close(lab);
   }
 
   /**
@@ -49,64 +48,65 @@ export class WalkthroughSessions {
    * function that unsubscribes.
    */
   watch(lab: string, onView: (view: WalkthroughView | null) => void): () => void {
-    let unwatch = () => {};
+    let unwatchSession = () => {};
     let isSubscribed = true;
     // Switches the subscription to the lab's new session, or to none.
-    const follow = (session: WalkthroughSession | null) => {
+    const switchToSession = (session: WalkthroughSession | null) => {
       if (!isSubscribed) return;
-      unwatch();
-      unwatch = session?.watch(onView) ?? (() => undefined);
+      unwatchSession();
+      unwatchSession = session?.watch(onView) ?? (() => undefined);
       if (session === null) onView(null);
     };
-    const listener = { lab, follow };
+    const listener = { lab, follow: switchToSession };
     this.#listeners.add(listener);
-    void this.#restore(lab).then(follow, () => follow(null));
+    void this.#findOrResume(lab).then(switchToSession, () => switchToSession(null));
     return () => {
       isSubscribed = false;
       this.#listeners.delete(listener);
-      unwatch();
+      unwatchSession();
     };
   }
 
   /**
    * Opens a session in a lab, replacing any other there. Returns null if the file has errors.
-   * @param confirmed what the user has consented to, for a file that is not shipped with Quorate: the conditions of its
-   *   checks, which can run commands, and possibly a mark for privileges on this machine
+   * @param userConsents what the user has confirmed for a file that is not shipped with Quorate: each check that can
+   *   run commands, and `hostRightsMark` if the file may use privileges on this machine
    */
   open(
-    name: string,
+    walkthroughName: string,
     lab: string,
     file: WalkthroughFile,
     progress: WalkthroughProgress | null,
-    confirmed: readonly string[],
+    userConsents: readonly string[],
   ): WalkthroughSession | null {
-    // `walkthrough` is also null if its labs need privileges on this machine that the user has not confirmed.
-    const { walkthrough, shipped } = enforceConfirmedRights(file, confirmed);
+    // `walkthrough` is null if the file has errors, or needs privileges on this machine that the user has not
+    // confirmed.
+    const { walkthrough, shipped } = enforceConfirmedRights(file, userConsents);
     if (walkthrough === null) return null;
     this.close(lab);
-    const saveProgress = (newProgress: WalkthroughProgress) => this.deps.progress.save(name, newProgress);
+    const saveProgress = (newProgress: WalkthroughProgress) => this.deps.progress.save(walkthroughName, newProgress);
     const session = new WalkthroughSession(
       { ...this.deps, saveProgress },
       {
-        name,
+        name: walkthroughName,
         lab,
         walkthrough,
         shipped,
-        progress: progress && migrateProgress(name, progress),
-        confirmed: shipped ? null : confirmed,
+        progress: progress === null ? null : migrateProgress(walkthroughName, progress),
+        confirmed: shipped ? null : userConsents,
       },
     );
-    this.#byLab.set(lab, session);
-    // Reload the session when its file changes. Shipped files only change while their authors edit them.
+    this.#sessionsByLab.set(lab, session);
+    // Reload the session when its file changes.
     this.#unwatchFileByLab.set(
       lab,
-      this.deps.files.watch(name, (changedFile) => {
-        const changed = enforceConfirmedRights(changedFile, confirmed);
-        session.replace(changed.walkthrough, changed.problems);
+      this.deps.files.watch(walkthroughName, (changedFile) => {
+        const reloaded = enforceConfirmedRights(changedFile, userConsents);
+        session.replace(reloaded.walkthrough, reloaded.problems);
       }),
     );
-    this.#unwatchLabs ??= this.deps.client.subscribe('labs', {}, (labs) =>
-      this.#closeDestroyed(labs.map((one) => one.name)),
+    this.#unwatchLabs ??= this.deps.client.subscribe('labs', {}, (listedLabs) =>
+      this.#closeSessionsOfDestroyedLabs(listedLabs.map((one) => one.name)),
     );
     this.#notify(lab, session);
     return session;
@@ -116,45 +116,47 @@ export class WalkthroughSessions {
    * Closes the sessions whose labs were destroyed. A busy session stays open, because a jump to another step can
    * destroy its lab and deploy it again.
    */
-  #closeDestroyed(labs: readonly string[]): void {
-    for (const [lab, session] of this.#byLab) {
-      if (labs.includes(lab)) this.#seenLabs.add(lab);
-      else if (this.#seenLabs.has(lab) && !session.isWorking) this.close(lab);
+  #closeSessionsOfDestroyedLabs(listedLabs: readonly string[]): void {
+    for (const [lab, session] of this.#sessionsByLab) {
+      if (listedLabs.includes(lab)) this.#labsOnceListed.add(lab);
+      else if (this.#labsOnceListed.has(lab) && !session.isWorking) this.close(lab);
     }
   }
 
   /**
-   * Returns the session of a lab, restoring it if necessary.
+   * Returns the session of a lab, resuming it if necessary.
    * @throws LabError 'input/unknown' if the lab has no walkthrough
    */
   async require(lab: string): Promise<WalkthroughSession> {
-    const session = await this.#restore(lab);
+    const session = await this.#findOrResume(lab);
     if (session !== null) return session;
     throw new LabError('input/unknown', `${lab} has no walkthrough.`, { field: 'lab', fix: 'Start one first.' });
   }
 
-  /** Returns the session of a lab, or null. After a restart of Quorate, it is recreated from the stored progress. */
-  async #restore(lab: string): Promise<WalkthroughSession | null> {
-    const existing = this.#byLab.get(lab);
+  /**
+   * Returns the session of a lab, or null. After a restart of Quorate, the session is resumed from the stored progress.
+   */
+  async #findOrResume(lab: string): Promise<WalkthroughSession | null> {
+    const existing = this.#sessionsByLab.get(lab);
     if (existing !== undefined) return existing;
     const entry = Object.entries(await this.deps.progress.all()).find(([, progress]) => progress.lab === lab);
     if (entry === undefined) return null;
-    const [name, progress] = entry;
-    const file = await this.deps.files.read(name);
+    const [walkthroughName, progress] = entry;
+    const file = await this.deps.files.read(walkthroughName);
     const request = await this.deps.findLabRequest(lab);
     const isSuitable = request !== null && file.walkthrough !== null && isLabSuitable(file.walkthrough, request);
-    // A concurrent call may have restored the session in the meantime.
-    const restored = this.#byLab.get(lab);
-    if (restored !== undefined) return restored;
-    return isSuitable ? this.open(name, lab, file, progress, progress.confirmed ?? []) : null;
+    // A concurrent call may have resumed the session in the meantime.
+    const resumedMeanwhile = this.#sessionsByLab.get(lab);
+    if (resumedMeanwhile !== undefined) return resumedMeanwhile;
+    return isSuitable ? this.open(walkthroughName, lab, file, progress, progress.confirmed ?? []) : null;
   }
 
   close(lab: string): void {
     this.#unwatchFileByLab.get(lab)?.();
     this.#unwatchFileByLab.delete(lab);
-    this.#seenLabs.delete(lab);
-    this.#byLab.get(lab)?.close();
-    if (this.#byLab.delete(lab)) this.#notify(lab, null);
+    this.#labsOnceListed.delete(lab);
+    this.#sessionsByLab.get(lab)?.close();
+    if (this.#sessionsByLab.delete(lab)) this.#notify(lab, null);
   }
 
   #notify(lab: string, session: WalkthroughSession | null): void {
@@ -164,4 +166,4 @@ export class WalkthroughSessions {
 
 /** Whether a lab with this request is suitable as one of the labs that the walkthrough uses. */
 export const isLabSuitable = (walkthrough: Walkthrough, request: LabRequest): boolean =>
-  listWalkthroughLabs(walkthrough).some((needs) => explainUnsuitableLab(needs, request) === null);
+  listWalkthroughLabs(walkthrough).some((requirements) => explainUnsuitableLab(requirements, request) === null);

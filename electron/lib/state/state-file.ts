@@ -11,20 +11,20 @@ export interface StateFileOptions {
   /** The file's permissions. Default: only this user can read and write it. */
   readonly mode?: number;
   /**
-   * Makes writing fail if the file's folder is missing, instead of creating it. For a folder whose removal means that
-   * the thing it describes is gone.
+   * Makes writing fail if the file's folder is missing, instead of creating the folder. Use it if someone may remove
+   * the folder on purpose, so that a late write does not bring it back.
    */
   readonly needsFolder?: true;
 }
 
 /**
- * A file in the user's state folder, with locked and atomic writes, because all of the user's processes share it and
- * any of them can be killed at any time.
+ * A file in the user's state folder. Writes are locked and atomic, because all of the user's processes share the file,
+ * and any of them can be killed at any time.
  */
 export class StateFile {
   readonly path: string;
 
-  /** @param path missing folders are created on the first write */
+  /** @param path its folder is created when needed, unless `requiresExistingFolder` is set */
   constructor(
     path: string,
     private readonly options: StateFileOptions = {},
@@ -61,7 +61,7 @@ export class StateFile {
       if (currentText === null) return undefined;
       const currentValue = tryParseJson(currentText);
       if (currentValue !== undefined) return currentValue;
-      await this.#preserveDamaged();
+      await this.#backUpDamagedFile();
       await rm(this.path);
       return undefined;
     });
@@ -69,19 +69,19 @@ export class StateFile {
 
   /** Replaces the file atomically, so that a crash leaves either the old or the new content. */
   write(content: string | Uint8Array): Promise<void> {
-    return this.#withLock(() => this.#replace(content));
+    return this.#withLock(() => this.#writeAtomically(content));
   }
 
   /** Like {@link write}, but only if the file does not exist. @returns whether it was written */
   create(content: string | Uint8Array): Promise<boolean> {
     return this.#withLock(async () => {
       if ((await this.read()) !== null) return false;
-      await this.#replace(content);
+      await this.#writeAtomically(content);
       return true;
     });
   }
 
-  /** Removes the file, and the temporary file that a killed writer has left. Succeeds if there is none. */
+  /** Removes the file, and any temporary file that a killed writer has left. Succeeds if they do not exist. */
   remove(): Promise<void> {
     return this.#withLock(async () => {
       for (const path of [this.path, `${this.path}.next`]) await rm(path, { force: true });
@@ -90,15 +90,15 @@ export class StateFile {
 
   /**
    * Reads and replaces the file under its lock.
-   * @param change receives the text, and returns the new one. With `isDamaged`, the old file is preserved beside it,
-   *   and the user is told
-   * @throws Error of the file system, or of `change`. The file is then unchanged
+   * @param transform receives the old text, and returns the new one. If it returns `isDamaged`, the old file is
+   *   preserved under another name, and the user is told
+   * @throws Error of the file system, or of `transform`. The file is then unchanged
    */
-  change(change: (text: string | null) => { readonly text: string; readonly isDamaged?: boolean }): Promise<void> {
+  change(transform: (text: string | null) => { readonly text: string; readonly isDamaged?: boolean }): Promise<void> {
     return this.#withLock(async () => {
-      const { text, isDamaged = false } = change(await this.read());
-      if (isDamaged) await this.#preserveDamaged();
-      await this.#replace(text);
+      const { text, isDamaged = false } = transform(await this.read());
+      if (isDamaged) await this.#backUpDamagedFile();
+      await this.#writeAtomically(text);
     });
   }
 
@@ -108,34 +108,34 @@ export class StateFile {
    */
   watch(onChange: () => void): () => void {
     let watcher: FSWatcher | null = null;
-    let isOpen = true;
-    const start = () => {
-      if (!isOpen) return;
+    let isWanted = true;
+    const startWatching = () => {
+      if (!isWanted) return;
       watcher = watch(dirname(this.path), { persistent: false }, (_event, name) => {
         if (name === null || name === basename(this.path)) onChange();
       });
       watcher.on('error', () => undefined);
     };
-    this.#makeFolder()
-      .then(start)
+    this.#ensureFolder()
+      .then(startWatching)
       .catch(() => undefined);
     return () => {
-      isOpen = false;
+      isWanted = false;
       watcher?.close();
     };
   }
 
-  async #makeFolder(): Promise<void> {
+  async #ensureFolder(): Promise<void> {
     if (this.options.needsFolder !== true) await mkdir(dirname(this.path), { recursive: true, mode: 0o700 });
   }
 
   async #withLock<T>(work: () => Promise<T>): Promise<T> {
-    await this.#makeFolder();
+    await this.#ensureFolder();
     const tooLong = () => new Error(`Another process has been writing ${this.path} for ${lockTimeoutMs / 1000} s.`);
     return withProcessLock(this.path, work, { limit: lockTimeoutMs, tooLong });
   }
 
-  async #replace(content: string | Uint8Array, path = this.path): Promise<void> {
+  async #writeAtomically(content: string | Uint8Array, destinationPath = this.path): Promise<void> {
     // The temporary file always has the same name, so that the next writer removes what a killed one has left.
     const tempPath = `${this.path}.next`;
     await rm(tempPath, { force: true });
@@ -146,12 +146,12 @@ export class StateFile {
     } finally {
       await file.close();
     }
-    await rename(tempPath, path);
+    await rename(tempPath, destinationPath);
   }
 
-  async #preserveDamaged(): Promise<void> {
+  async #backUpDamagedFile(): Promise<void> {
     const damagedPath = createDamagedFilePath(this.path);
-    await this.#replace(await readFile(this.path), damagedPath);
+    await this.#writeAtomically(await readFile(this.path), damagedPath);
     process.stderr.write(`${describeDamagedFile(damagedPath)}\n`);
   }
 }

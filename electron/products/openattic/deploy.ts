@@ -23,13 +23,13 @@ import {
 import { getOpenatticHostName, openatticNodeKind, listRegisteredHosts } from './hosts.ts';
 
 /**
- * Plans the deployment of an openATTIC lab, whose nodes (hosts) share one PostgreSQL database. After creating the
- * nodes, it follows the four steps of openATTIC's guide "Installing a multi-node system":
+ * Plans the deployment of an openATTIC lab, whose nodes share one PostgreSQL database. openATTIC calls a node a host.
+ * For an incomplete lab, only the missing steps are planned. After the nodes are created, the plan follows openATTIC's
+ * guide "Installing a multi-node system":
  * 1. Install the first host, which gets the database.
  * 2. Give the other hosts the settings of that database.
  * 3. Let the database accept the other hosts.
  * 4. Install the other hosts, which registers them in the database.
- * For an incomplete lab, it only plans the steps that are still needed.
  */
 export function planOpenatticDeployment(lab: LabContext): readonly Step[] {
   const { request, subnets, image, found, view } = lab;
@@ -46,28 +46,21 @@ export function planOpenatticDeployment(lab: LabContext): readonly Step[] {
     ),
   ];
   if (!shouldSetUpServers(request)) return infrastructureSteps;
-  const registeredHosts = listRegisteredHosts(view);
-  const isNewLab = registeredHosts.length === 0;
-  const unregistered = nodes.filter((node) => !registeredHosts.includes(node));
+  const registeredNodes = listRegisteredHosts(view);
+  const isNewLab = registeredNodes.length === 0;
+  const unregisteredNodes = nodes.filter((node) => !registeredNodes.includes(node));
   const primary = isNewLab ? firstNode : requirePrimaryNode(requirePostgresDatabase(lab));
+  const joiningNodes = unregisteredNodes.filter((node) => node !== primary);
+  const firstHostChains = isNewLab ? [[installOpenattic(primary)]] : [];
   return [
     ...infrastructureSteps,
     ...withoutEmptySteps(
-      commandsStep(
-        'first',
-        `Step 1: set up ${getOpenatticHostName(primary)}`,
-        isNewLab ? [[installOpenattic(primary)]] : [],
-        {
-          asNodesStart: true,
-          timeout: 120_000,
-        },
-      ),
+      commandsStep('first', `Step 1: set up ${getOpenatticHostName(primary)}`, firstHostChains, {
+        asNodesStart: true,
+        timeout: 120_000,
+      }),
     ),
-    ...joinHostsSteps(
-      lab,
-      primary,
-      unregistered.filter((node) => node !== primary),
-    ),
+    ...joinHostsSteps(lab, primary, joiningNodes),
     openatticHealthStep(nodes),
   ];
 }
@@ -75,27 +68,27 @@ export function planOpenatticDeployment(lab: LabContext): readonly Step[] {
 /** Returns steps 2 to 4 of the guide, which connect further hosts to the database on `primary`. */
 export function joinHostsSteps(lab: LabContext, primary: string, joiningNodes: readonly string[]): readonly Step[] {
   if (joiningNodes.length === 0) return [];
-  const names = formatList(joiningNodes.map(getOpenatticHostName));
-  const addresses = joiningNodes.map((node) => getPostgresHost(lab, node));
+  const joiningHostNames = formatList(joiningNodes.map(getOpenatticHostName));
+  const joiningAddresses = joiningNodes.map((node) => getPostgresHost(lab, node));
   return [
     commandsStep('password', `Step 2: read the password on ${getOpenatticHostName(primary)}`, [
       [readOpenatticPassword(primary)],
     ]),
     commandsStep(
       'remote',
-      `Step 2: configure the database on ${names}`,
+      `Step 2: configure the database on ${joiningHostNames}`,
       joiningNodes.map((node) => [writeDatabaseIni(node, getOpenatticHostName(primary))]),
     ),
-    commandsStep('database', `Step 3: let ${names} use the database on ${getOpenatticHostName(primary)}`, [
+    commandsStep('database', `Step 3: let ${joiningHostNames} use the database on ${getOpenatticHostName(primary)}`, [
       [
         ...setListenAddress(primary, getPostgresHost(lab, primary)),
-        ...allowHosts(primary, addresses),
+        ...allowHosts(primary, joiningAddresses),
         restartPostgres(primary),
       ],
     ]),
     commandsStep(
       'others',
-      `Step 4: set up ${names}`,
+      `Step 4: set up ${joiningHostNames}`,
       joiningNodes.map((node) => [installOpenattic(node)]),
     ),
   ];

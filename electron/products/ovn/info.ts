@@ -43,14 +43,13 @@ export const ovnSources: OvnSources = {
   },
 };
 
-/** Returns a daemon's program and runit service, the folder with its sockets (`run`), and its log file. */
 function buildDaemonPaths(folder: string, program: string, service = program) {
   return { program, service, run: `/var/run/${folder}`, log: `/var/log/${folder}/${program}.log` };
 }
 
 /**
- * Returns the paths and the runit service of a database server. `socket` is for clients, and `ctl` for `ovs-appctl`.
- * The file `unstartedMarkerPath` exists while runit must not start the service.
+ * Returns the paths and the runit service of a database server. The file at `unstartedMarkerPath` exists while runit
+ * must not start the service.
  */
 function buildDatabasePaths(id: 'nb' | 'sb') {
   return {
@@ -63,7 +62,7 @@ function buildDatabasePaths(id: 'nb' | 'sb') {
   };
 }
 
-/** The lab setting that deploys demo workloads, which use the lab's logical network. */
+/** The lab setting that deploys demo workloads. */
 export const demoParameter: Parameter = {
   key: 'demo',
   title: 'Demo workloads',

@@ -12,8 +12,8 @@
   import { labWords } from '../words.ts';
 
   /**
-   * The card beside the canvas that shows a proof, which tests the headline by breaking each node in turn. It has a
-   * progress bar, a table of results, and what changed in the lab afterwards.
+   * The panel beside the canvas that shows a proof. It has a progress bar, a table of results, and how the lab differs
+   * afterwards.
    */
   interface Props {
     run: RunView;
@@ -23,17 +23,17 @@
   }
   let { run, proof, lab, onClose }: Props = $props();
   const shell = getShell();
-  const text = labWords.proof;
+  const proofWords = labWords.proof;
 
-  const isBusy = $derived(run.state === 'running' || run.state === 'undoing');
+  const isInProgress = $derived(run.state === 'running' || run.state === 'undoing');
   const title = $derived.by(() => {
-    if (isBusy) return run.state === 'running' ? run.title : text.puttingBack;
-    if (run.error !== undefined) return text.failed;
-    return summariseProof(proof) ?? (run.state === 'done' ? text.nothingTried : text.cancelled);
+    if (isInProgress) return run.state === 'running' ? run.title : proofWords.puttingBack;
+    if (run.error !== undefined) return proofWords.failed;
+    return summariseProof(proof) ?? (run.state === 'done' ? proofWords.nothingTried : proofWords.cancelled);
   });
 </script>
 
-<ConductedPanel {run} {lab} {title} about={text.claim(proof.headline)} texts={text} {onClose}>
+<ConductedPanel {run} {lab} {title} subtitle={proofWords.claim(proof.headline)} texts={proofWords} {onClose}>
   {#snippet progress()}
     <div
       class="progress"
@@ -44,7 +44,8 @@
       aria-valuenow={proof.trials.length}
     >
       {#each proof.nodes as node (node)}
-        <i class:done={proof.trials.some((one) => one.node === node)} class:now={proof.current === node}></i>
+        {@const isTested = proof.trials.some((trial) => trial.node === node)}
+        <i class:done={isTested} class:now={proof.current === node}></i>
       {/each}
     </div>
   {/snippet}
@@ -53,9 +54,9 @@
       <p><b><RichText text={run.error.message} /></b></p>
       <!-- The lab could not be restored after the proof, so its snapshot was kept. -->
       {#if run.state === 'kept'}
-        <p>{text.notBack}</p>
+        <p>{proofWords.notBack}</p>
         <Button small kind="primary" onclick={() => void new SnapshotTasks(shell).finishRestore(run.lab)}>
-          {text.finish}
+          {proofWords.finish}
         </Button>
       {/if}
     </div>
@@ -63,7 +64,7 @@
   <ProofTable {proof} isRunning={run.state === 'running'} />
   {#if proof.changes !== null}
     <div class="afterwards">
-      <h3>{text.afterwards}</h3>
+      <h3>{proofWords.afterwards}</h3>
       {#each describeProofRestore(proof) as line (line)}<p class="sub t12">{line}</p>{/each}
       <ul class="t12">
         {#each proof.changes as change, index (index)}<li><RichText text={change} /></li>{/each}

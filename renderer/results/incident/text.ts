@@ -6,19 +6,27 @@ import { resultWords } from '../words.ts';
 const words = resultWords.incident;
 const severityRanks = { danger: 0, warn: 1, none: 2 } as const;
 
-const sumMs = (headlines: StoredIncident['headlines']): number => headlines.reduce((sum, { ms }) => sum + ms, 0);
+type Headline = StoredIncident['headlines'][number];
+
+const getSeverity = ({ ground: severity }: Headline) => severity;
+const isRed = (headline: Headline) => getSeverity(headline) === 'danger';
+const getShownMs = ({ ms: shownMs }: Headline) => shownMs;
+const sumShownMs = (headlines: StoredIncident['headlines']): number =>
+  headlines.reduce((sum, headline) => sum + getShownMs(headline), 0);
+
+/** Finds the most severe headline and, among equally severe ones, the one that was shown longest. */
+const findWorstHeadline = (headlines: StoredIncident['headlines']) =>
+  headlines.toSorted(
+    (a, b) => severityRanks[getSeverity(a)] - severityRanks[getSeverity(b)] || getShownMs(b) - getShownMs(a),
+  )[0];
 
 /**
- * Finds the most severe headline and, among equally severe ones, the one that was shown longest. A headline's `ground`
- * is its background colour, and so its severity. `ms` is how long it was shown.
+ * Describes an incident's cause. A later fault of the kind `warning` is left out, because it is mostly a consequence of
+ * the first fault.
  */
-const findWorstHeadline = (headlines: StoredIncident['headlines']) =>
-  headlines.toSorted((a, b) => severityRanks[a.ground] - severityRanks[b.ground] || b.ms - a.ms)[0];
-
-/** Describes an incident's cause. Warnings after the first fault are left out, because they mostly follow from it. */
-function describeCause([first, ...later]: StoredIncident['faults']): string {
-  const others = later.filter(({ kind }) => kind !== 'warning').map(({ happened }) => happened);
-  return first === undefined ? words.noFault : words.cause(first.happened, others);
+function describeCause([firstFault, ...laterFaults]: StoredIncident['faults']): string {
+  const laterFaultTexts = laterFaults.filter(({ kind }) => kind !== 'warning').map(({ happened: text }) => text);
+  return firstFault === undefined ? words.noFault : words.cause(firstFault.happened, laterFaultTexts);
 }
 
 /**
@@ -26,25 +34,27 @@ function describeCause([first, ...later]: StoredIncident['faults']): string {
  * outage.
  */
 export const incidentText: ResultKindFormatter<StoredIncident> = {
-  getOutcome: ({ headlines, faults, writes }) => {
-    const severity = findWorstHeadline(headlines)?.ground ?? 'warn';
-    const title = writes === undefined ? describeCause(faults) : words.title(describeCause(faults), writes);
+  getOutcome: ({ headlines, faults, writes: effectOnWrites }) => {
+    const worst = findWorstHeadline(headlines);
+    const severity = worst === undefined ? 'warn' : getSeverity(worst);
+    const cause = describeCause(faults);
+    const title = effectOnWrites === undefined ? cause : words.title(cause, effectOnWrites);
     return { mark: severity === 'none' ? null : severity, title };
   },
   getSubject: ({ headlines }) => {
     const worst = findWorstHeadline(headlines);
-    return worst?.ground === 'danger' ? worst.text : '';
+    return worst !== undefined && isRed(worst) ? worst.text : '';
   },
-  getLead: ({ isRepaired, isReplaced, until }) => {
+  getLead: ({ isRepaired, isReplaced, until: lastFaultSeenAt }) => {
     const describeUnrepairedEnd = isReplaced === true ? words.replaced : words.open;
     const describeEnd = isRepaired ? words.repaired : describeUnrepairedEnd;
-    return `${describeEnd(formatTimeOfDay(until))} ${words.notMeasured}`;
+    return `${describeEnd(formatTimeOfDay(lastFaultSeenAt))} ${words.notMeasured}`;
   },
   listFigures: ({ faults, headlines }) => {
-    const redMs = sumMs(headlines.filter(({ ground }) => ground === 'danger'));
+    const redMs = sumShownMs(headlines.filter(isRed));
     return [
       { name: words.figures.faults, value: String(faults.length) },
-      { name: words.figures.observed, value: formatObservedDuration(sumMs(headlines)) },
+      { name: words.figures.observed, value: formatObservedDuration(sumShownMs(headlines)) },
       { name: words.figures.red, value: redMs === 0 ? words.never : formatObservedDuration(redMs), isBad: redMs > 0 },
     ];
   },

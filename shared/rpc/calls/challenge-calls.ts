@@ -6,13 +6,19 @@ import { labNameInput } from '../names.ts';
 export const challengeCalls = {
   /** Lists the recipes that have challenges. */
   'challenge.list': v.strictObject({}),
-  /** Returns when the deploy has begun. The topic `challenge` says when the trouble is staged. */
+  /**
+   * Starts a challenge, and returns as soon as the deploy of its lab has begun. The topic `challenge` reports when the
+   * trouble is staged.
+   */
   'challenge.start': challengeInput,
-  /** Destroys the lab, and starts the same challenge under its name. */
+  /** Destroys the lab, and starts the same challenge in a new lab of the same name. */
   'challenge.again': labNameInput,
-  /** Checks the goals with a real client. If all are met, the challenge is solved. */
+  /** Checks the challenge's goals with a real client. If all are met, the challenge is solved. */
   'challenge.check': labNameInput,
-  /** Reveals the next hint. Once all are revealed, it recomputes the repair commands for the lab's current state. */
+  /**
+   * Reveals the next hint. If all hints are revealed already, recomputes the repair commands for the lab's current
+   * state.
+   */
   'challenge.hint': labNameInput,
   'challenge.giveUp': labNameInput,
   /** Turns a lab whose challenge has ended, or could not be set up, into an ordinary lab. */

@@ -16,16 +16,15 @@ import { getFolderNodeAddress, buildScriptArgv, buildNodeListVariables } from '.
 import { findCauseLine } from '../../../../shared/text/cause-line.ts';
 
 /**
- * Sequence numbers from this value on denote a marker rather than a write. A marker is a row that shows that a series
- * exists, even before its first write. It can be written more than once, so it gets a random number each time, which
- * lets a table have a unique key. All these numbers fit into 31 bits.
+ * A marker is a row that shows that a series exists, even before its first write. Markers have sequence numbers from
+ * this value on. A marker can be written repeatedly, so its number is random, in case the table has a unique key. Even
+ * the largest number fits into 31 bits.
  */
 const firstMarkerNumber = 1_000_000_000;
 
-/**
- * How much slower than normal a script may be. It is the ratio of the maximum timeout to the usual timeout, and of a
- * write's timeout to the median duration of writes.
- */
+const pickMarkerNumber = () => randomInt(firstMarkerNumber, 2 * firstMarkerNumber);
+
+/** How many times longer than expected a script may take before it times out. */
 const slowdownFactor = 4;
 
 /**
@@ -64,11 +63,9 @@ class AdaptiveTimeouts {
 }
 
 /**
- * Creates a test client that runs the scripts of a recipe's canary. An endpoint is something that the client can
- * connect to, and there are two kinds:
- * - The entry endpoint makes the writes. Each write is a script on the client's node, which finds the server by itself.
- * - A replica endpoint is only read, by a script on the replica's own node.
- * @param clientNode the node on which the client runs, with the lab's details
+ * Creates a test client that runs the scripts of a recipe's canary. It can connect to two kinds of endpoint:
+ * - The entry endpoint takes the writes. Its scripts run on the client's node, and find the server by themselves.
+ * - A replica endpoint is only read. Its scripts run on the replica's own node.
  */
 export function createScriptClient(canary: FileCanary, clientNode: ClientNode): TestClient {
   const entry: ServerEndpoint = { address: `the recipe's client on ${clientNode.node}`, node: null };
@@ -81,11 +78,11 @@ export function createScriptClient(canary: FileCanary, clientNode: ClientNode): 
     remotes: [entry, ...replicas],
     local: entry,
     isCostly: true,
-    connect: ({ node }, events) => {
-      const isEntry = node === null;
+    connect: ({ node: replicaNode }, events) => {
+      const isEntry = replicaNode === null;
       // Report the endpoint's role: a `forwarder` passes writes on to the leader, and a `copy` is only read.
       queueMicrotask(() => events.onRole(isEntry ? 'forwarder' : 'copy'));
-      return createConnection(node ?? clientNode.node, canary, clientNode, timeouts);
+      return createConnection(isEntry ? clientNode.node : replicaNode, canary, clientNode, timeouts);
     },
   };
 }
@@ -104,11 +101,11 @@ function createConnection(
 ): TestConnection {
   const runScript = async (
     script: BashScript,
-    values: Record<string, string>,
+    variables: Record<string, string>,
     timeoutMs: number,
   ): Promise<ExecResult> => {
-    const environment = { ...buildNodeListVariables(clientNode.nodes, clientNode.subnets), ...values };
-    // The caller's timeout is extended for emulated virtual machines, so extend the timeout inside the node as well.
+    const environment = { ...buildNodeListVariables(clientNode.nodes, clientNode.subnets), ...variables };
+    // The timeout of `exec` is extended for emulated virtual machines, so extend the timeout inside the node as well.
     const timeoutFactor = usesVirtualMachines(clientNode.request) ? 10 : 1;
     const argv = buildScriptArgv(script, canary.user, timeoutMs * timeoutFactor);
     const result = await clientNode.exec(node, argv, { timeout: timeoutMs, environment }).catch((error: unknown) => {
@@ -120,31 +117,29 @@ function createConnection(
     if (result.timedOut) throw new LabError('source/silent', `No response within ${timeoutMs / 1000} s.`);
     return result;
   };
-  const runOrThrow = async (script: BashScript, values: Record<string, string>, timeoutMs = timeouts.maxMs) => {
-    const result = await runScript(script, values, timeoutMs);
+  const runOrThrow = async (script: BashScript, variables: Record<string, string>, timeoutMs = timeouts.maxMs) => {
+    const result = await runScript(script, variables, timeoutMs);
     if (result.exitCode !== 0) throw toClientError(result, canary.refused);
     return result.stdout;
   };
   return {
-    mark: async (drill) => {
+    mark: async (series) => {
       if (canary.prepare !== null) await runOrThrow(canary.prepare, {});
-      await timeouts.time(
-        runOrThrow(canary.write, { drill, n: String(randomInt(firstMarkerNumber, 2 * firstMarkerNumber)) }),
-      );
+      await timeouts.time(runOrThrow(canary.write, { drill: series, n: String(pickMarkerNumber()) }));
     },
-    write: async (drill, n) => {
-      await timeouts.time(runOrThrow(canary.write, { drill, n: String(n) }, timeouts.writeMs));
+    write: async (series, sequenceNumber) => {
+      await timeouts.time(runOrThrow(canary.write, { drill: series, n: String(sequenceNumber) }, timeouts.writeMs));
       return true;
     },
-    read: async (drill, n) => {
-      const result = await runScript(canary.has, { drill, n: String(n) }, timeouts.writeMs);
+    read: async (series, sequenceNumber) => {
+      const result = await runScript(canary.has, { drill: series, n: String(sequenceNumber) }, timeouts.writeMs);
       // A failure with empty stderr means "not found", as with `grep`. A client that cannot connect prints an error.
-      if (result.exitCode !== 0 && result.stderr.trim() !== '') throw toClientError(result, []);
+      if (result.exitCode !== 0 && result.stderr.trim() !== '') throw toClientError(result);
       return result.exitCode === 0;
     },
     list: async () => parseCanaryList(await runOrThrow(canary.list, {})),
     cleanUp: async (allSeries) => {
-      for (const drill of allSeries) await runOrThrow(canary.remove, { drill });
+      for (const series of allSeries) await runOrThrow(canary.remove, { drill: series });
     },
     close: () => {},
   };
@@ -154,11 +149,13 @@ function createConnection(
  * Converts a failed script to an error. The write may still have reached the server, so its outcome is unknown
  * ('source/silent'), unless the output contains one of the texts that the recipe lists as a definite refusal.
  */
-function toClientError({ exitCode, stdout, stderr }: ExecResult, refusals: readonly string[]): LabError {
-  const refusal = `${stdout}\n${stderr}`.split('\n').findLast((line) => refusals.some((text) => line.includes(text)));
-  const reported = sanitiseScriptText(refusal ?? (findCauseLine(stderr) || findCauseLine(stdout)));
-  const message = reported || `The client ended with exit code ${exitCode}.`;
-  return new LabError(refusal === undefined ? 'source/silent' : 'source/unreadable', message);
+function toClientError({ exitCode, stdout, stderr }: ExecResult, refusalTexts: readonly string[] = []): LabError {
+  const refusalLine = `${stdout}\n${stderr}`
+    .split('\n')
+    .findLast((line) => refusalTexts.some((text) => line.includes(text)));
+  const scriptMessage = sanitiseScriptText(refusalLine ?? (findCauseLine(stderr) || findCauseLine(stdout)));
+  const message = scriptMessage || `The client ended with exit code ${exitCode}.`;
+  return new LabError(refusalLine === undefined ? 'source/silent' : 'source/unreadable', message);
 }
 
 /**
@@ -170,17 +167,22 @@ function toClientError({ exitCode, stdout, stderr }: ExecResult, refusals: reado
 export function parseCanaryList(output: string): ReadonlyMap<string, ReadonlySet<number>> {
   const numbersBySeries = new Map<string, Set<number>>();
   for (const line of output.split('\n').map((one) => one.trim())) {
-    const [, series, n] = /^([a-z0-9.]+)[\s/:|]+(\d+)$/.exec(line) ?? [];
+    const [, series, digits] = /^([a-z0-9.]+)[\s/:|]+(\d+)$/.exec(line) ?? [];
     if (series !== undefined) {
       const numbers = numbersBySeries.get(series) ?? new Set();
-      const isMarker = Number(n) >= firstMarkerNumber;
-      if (!isMarker) numbers.add(Number(n));
+      const isMarker = Number(digits) >= firstMarkerNumber;
+      if (!isMarker) numbers.add(Number(digits));
       numbersBySeries.set(series, numbers);
-    } else if (line.split(/[^0-9a-f]+/).some(isOwnSeries))
+    } else if (mentionsSeries(line))
       throw new LabError(
         'source/unreadable',
         `The canary's list printed "${sanitiseScriptText(line, 80)}" instead of a drill and a number.`,
       );
   }
   return numbersBySeries;
+}
+
+/** Whether a line contains a hexadecimal word that is the name of one of Quorate's series. */
+function mentionsSeries(line: string): boolean {
+  return line.split(/[^0-9a-f]+/).some(isOwnSeries);
 }

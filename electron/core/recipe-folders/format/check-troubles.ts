@@ -15,10 +15,12 @@ export function checkCauses(recipe: RecipeFile, findings: ValidationFindings): v
     const pathOf = (key: string) => ['causes', index, key];
     if (repair !== null && command !== null)
       findings.refuse(pathOf('command'), ['A cause has `repair` or `command`, not both.', 'Remove one of them.']);
-    if (repair === memberActions.remove.id && recipe.join.length === 0 && findings.wasRead(['join']))
+    const replacesNode = repair === memberActions.remove.id;
+    // An invalid `join` is empty as well, but already has its own error.
+    if (replacesNode && recipe.join.length === 0 && findings.wasRead(['join']))
       findings.refuse(pathOf('repair'), ['Without `join`, no node can be replaced.', 'Add `join`, or name an action.']);
-    const isBuiltInRepair = repair === memberActions.remove.id || repair === startServicesId;
-    if (!isBuiltInRepair) createReferenceChecker(recipe, findings)(pathOf('repair'), repair, 'action');
+    const isBuiltInRepair = replacesNode || repair === startServicesId;
+    if (!isBuiltInRepair) checkActionExists(recipe, repair, pathOf('repair'), findings);
   }
 }
 
@@ -37,7 +39,7 @@ export function validateTroubles(recipe: RecipeFile, findings: ValidationFinding
   const validateFaultSteps = (faultSteps: readonly FaultStep[], path: YamlPath) =>
     faultSteps.map((faultStep, index): FaultStep => {
       if (!('do' in faultStep)) return faultStep;
-      createReferenceChecker(recipe, findings)([...path, index, 'do'], faultStep.do, 'action');
+      checkActionExists(recipe, faultStep.do, [...path, index, 'do'], findings);
       return {
         ...faultStep,
         with: convertSettingValues(recipe, faultStep.do, faultStep.with ?? {}, [...path, index, 'with'], findings),
@@ -45,22 +47,36 @@ export function validateTroubles(recipe: RecipeFile, findings: ValidationFinding
     });
   return recipe.troubles.map((trouble) => {
     const pathOf = (key: string) => ['troubles', trouble.name, key];
-    const { nodes = null, expect = null, mend } = trouble;
+    const { nodes = null, expect = null, mend: repairSteps } = trouble;
     checkTestLabSize(recipe, { nodes, expect }, pathOf, findings);
-    // `says` is the expected warning, which a trouble with `harmless: true` does not have.
+    // `says` holds the expected warning.
     const isHarmless = trouble.says === null;
     if (isHarmless)
-      for (const key of ['about', 'says', 'quotes', 'mend', 'challenge'].filter((one) => findings.has(pathOf(one))))
+      for (const key of keysOfHarmfulTrouble.filter((candidate) => findings.has(pathOf(candidate))))
         findings.refuse(pathOf(key), [
           'A harmless trouble has no warning and no repair.',
           `Remove \`${key}\` or \`harmless\`.`,
         ]);
-    const noAction = null; // The settings under `set` are those of the recipe.
+    // The settings under `set` belong to the recipe, not to an action.
+    const noAction = null;
     return {
       ...trouble,
       settings: convertSettingValues(recipe, noAction, trouble.settings ?? {}, pathOf('set'), findings),
       stage: validateFaultSteps(trouble.stage, pathOf('stage')),
-      ...(mend === undefined ? {} : { mend: validateFaultSteps(mend, pathOf('mend')) }),
+      ...(repairSteps === undefined ? {} : { mend: validateFaultSteps(repairSteps, pathOf('mend')) }),
     };
   });
+}
+
+/** The keys that a trouble with `harmless: true` must not have. */
+const keysOfHarmfulTrouble = ['about', 'says', 'quotes', 'mend', 'challenge'];
+
+function checkActionExists(
+  recipe: RecipeFile,
+  action: string | null,
+  path: YamlPath,
+  findings: ValidationFindings,
+): void {
+  const checkReference = createReferenceChecker(recipe, findings);
+  checkReference(path, action, 'action');
 }

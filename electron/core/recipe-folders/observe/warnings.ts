@@ -24,8 +24,8 @@ export const folderWarnings: WarningCodes = {
 };
 
 /** Builds a warning for each node that has not run all the setup steps of its recipe. */
-export const listUnfinishedNodeWarnings = (lab: string, unfinished: ReadonlySet<string>): readonly Warning[] =>
-  [...unfinished].map((node) => ({
+export const listUnfinishedNodeWarnings = (lab: string, unfinishedNodes: ReadonlySet<string>): readonly Warning[] =>
+  [...unfinishedNodes].map((node) => ({
     code: 'node/unfinished',
     message: `${node} has not run all steps of the recipe.`,
     ...advise(lab, 'Complete it', { do: 'finish' }),
@@ -34,86 +34,86 @@ export const listUnfinishedNodeWarnings = (lab: string, unfinished: ReadonlySet<
   }));
 
 /**
- * Lists all warnings about one database of a recipe folder's lab: about its quorum or primary, what its status scripts
- * report, and each of its servers.
- * @param facts the database's `view`, each node's last status line (`reports`), and the means to diagnose a node's
- *   problem
- * @param hasPersistedInLab whether the problem with a key has existed for a number of milliseconds. Keys get the
- *   database's id as a prefix here
+ * Lists all warnings about one database of a recipe folder's lab: about its quorum or primary, about what its status
+ * scripts report, and about each of its servers.
  */
 export function listFolderDatabaseWarnings(
   facts: DatabaseWarningFacts,
   hasPersistedInLab: HasPersisted,
 ): readonly Warning[] {
-  const { view, reports } = facts;
-  const hasPersisted: HasPersisted = (key, ms) => hasPersistedInLab(`${view.id} ${key}`, ms);
+  const { view: database, reports } = facts;
+  // Prefix the keys of problems, so that they differ from those of the lab's other databases.
+  const hasPersisted: HasPersisted = (key, ms) => hasPersistedInLab(`${database.id} ${key}`, ms);
   return [
-    ...(hasVotes(view)
-      ? [...listQuorumWarnings(facts, hasPersisted), ...disagreementWarnings(view, hasPersisted)]
+    ...(hasVotes(database)
+      ? [...listQuorumWarnings(facts, hasPersisted), ...disagreementWarnings(database, hasPersisted)]
       : listPrimaryWarnings(facts, hasPersisted)),
     ...listReportedWarnings(facts),
     ...reports.flatMap((report) => listServerWarnings(facts, report, hasPersisted)),
     ...listIgnoredFieldWarnings(facts),
-  ].map((warning) => ({ ...warning, database: view.id }));
+  ].map((warning) => ({ ...warning, database: database.id }));
 }
 
-/**
- * Describes the consequence of a database having no quorum. `view.withoutQuorum` is set if writes continue and only
- * promotions stop. Either the recipe declares that behaviour, or the failover manager is in its failsafe mode.
- */
-function describeQuorumLoss({ file, view }: DatabaseWarningFacts): string {
-  if (view.withoutQuorum === undefined) return 'Writes fail.';
-  const isDeclaredByRecipe = file.databases.some(({ id, withoutQuorum }) => id === view.id && withoutQuorum !== null);
+/** Describes the consequence of a lost quorum. */
+function describeQuorumLoss({ file, view: database }: DatabaseWarningFacts): string {
+  const keepsAcceptingWrites = database.withoutQuorum !== undefined;
+  if (!keepsAcceptingWrites) return 'Writes fail.';
+  // If the recipe does not declare that writes continue, the reason is the failover manager's failsafe mode.
+  const isDeclaredByRecipe = file.databases.some(
+    ({ id, withoutQuorum }) => id === database.id && withoutQuorum !== null,
+  );
   return `${isDeclaredByRecipe ? '' : 'In failsafe mode, writes go on while every node responds. '}Nothing can be promoted.`;
 }
 
 /**
- * Lists the warnings about the voters of a `majority` database: the quorum is lost, a member has no container,
- * the number of voters is even, or a server needs the votes of all voters.
+ * Lists the warnings about the voters of a `majority` database: the quorum is lost, a member has no container, the
+ * number of voters is even, or a server needs the votes of all voters.
  */
 function listQuorumWarnings(facts: DatabaseWarningFacts, hasPersisted: HasPersisted): readonly Warning[] {
-  const { lab, view, reports } = facts;
-  const quorum = getQuorum(view);
-  const { state, voters, answering, needed, members } = quorum;
-  const { short } = view;
+  const { lab, view: database, reports } = facts;
+  const quorum = getQuorum(database);
+  const { state, voters: voterCount, answering: respondingVoters, needed: neededVotes, members } = quorum;
+  const { short: shortTitle } = database;
   const warnings: Warning[] = [];
   if (state === 'lost' && hasPersisted('lost', warningDelaysMs.role)) {
     const votingPhrase =
-      view.traits.leaderless === true
-        ? `${plural(answering, 'is', 'are')} in a group`
-        : plural(answering, 'votes', 'vote');
+      database.traits.leaderless === true
+        ? `${plural(respondingVoters, 'is', 'are')} in a group`
+        : plural(respondingVoters, 'votes', 'vote');
     warnings.push({
       code: 'database/no-quorum',
-      message: `${short} has no quorum. ${answering} of ${voters} ${votingPhrase}, ${needed} are needed. ${describeQuorumLoss(facts)}`,
-      ...quorumAdvice(facts, describeMissingVoterRepairs(view, quorum)),
+      message: `${shortTitle} has no quorum. ${respondingVoters} of ${voterCount} ${votingPhrase}, ${neededVotes} are needed. ${describeQuorumLoss(facts)}`,
+      ...buildQuorumAdvice(facts, describeMissingVoterRepairs(database, quorum)),
     });
   }
   for (const node of new Set(members))
     if (!reports.some(({ name }) => name === node) && hasPersisted(`gone ${node}`, warningDelaysMs.server))
       warnings.push({
         code: 'member/no-container',
-        message: `${short} counts ${node} as a member, but its container is gone.`,
-        ...(state === 'lost' ? { fix: 'It can be replaced once there is a quorum.' } : replaceOrRemove(lab, node)),
+        message: `${shortTitle} counts ${node} as a member, but its container is gone.`,
+        ...(state === 'lost'
+          ? { fix: 'It can be replaced once there is a quorum.' }
+          : adviseReplaceOrRemove(lab, node)),
         node,
         unfinished: true,
       });
-  // A node that is still being set up (`isMarked` is false) need not be a member yet.
+  // A node that is still being set up need not be a member yet.
   const areAllNodesMembers = reports.every(({ name, isMarked }) => isMarked === false || members.includes(name));
-  const hasEvenVoters = voters > 0 && voters % 2 === 0;
-  const needsPlainMajority = needed === voters / 2 + 1;
+  const hasEvenVoters = voterCount > 0 && voterCount % 2 === 0;
+  const needsPlainMajority = neededVotes === voterCount / 2 + 1;
   if (state !== 'unknown' && areAllNodesMembers && hasEvenVoters && needsPlainMajority)
     warnings.push({
       code: 'database/even-voters',
-      message: `${short} has ${voters} voters and can lose ${voters / 2 - 1}, the same as with ${voters - 1}. An even number adds no fault tolerance.`,
+      message: `${shortTitle} has ${voterCount} voters and can lose ${voterCount / 2 - 1}, the same as with ${voterCount - 1}. An even number adds no fault tolerance.`,
       fix: 'Add a node, or remove one.',
     });
   const nodesNeedingAllVotes = reports
-    .filter(({ answers, report }) => answers && report?.needed === voters)
+    .filter(({ answers, report: statusLine }) => answers && statusLine?.needed === voterCount)
     .map(({ name }) => name);
-  if (areAllNodesMembers && voters > 2 && nodesNeedingAllVotes[0] !== undefined)
+  if (areAllNodesMembers && voterCount > 2 && nodesNeedingAllVotes[0] !== undefined)
     warnings.push({
       code: 'lab/at-risk',
-      message: `${short} on ${formatList(nodesNeedingAllVotes)} needs all ${voters} votes.`,
+      message: `${shortTitle} on ${formatList(nodesNeedingAllVotes)} needs all ${voterCount} votes.`,
       fix: 'Lower the quorum there, or add a node.',
       ...(nodesNeedingAllVotes.length === 1 ? { node: nodesNeedingAllVotes[0] } : {}),
     });
@@ -124,20 +124,20 @@ function listQuorumWarnings(facts: DatabaseWarningFacts, hasPersisted: HasPersis
  * Builds the advice for a lost quorum. The recipe's repair action, if there is one, is offered for the running node
  * with the highest log index. If the index of any replica is unknown, the advice adds a caution, and first suggests
  * bringing the voters back.
- * @param returnAdvice how to bring the missing voters back; can be empty
+ * @param bringBackText the advice on how to bring the missing voters back; can be empty
  */
-function quorumAdvice({ lab, file, view }: DatabaseWarningFacts, returnAdvice: string): Advice {
+function buildQuorumAdvice({ lab, file, view: database }: DatabaseWarningFacts, bringBackText: string): Advice {
   const action = file.actions.find(({ repairs }) => repairs === 'quorum');
-  const replicas = view.replicas.filter(({ kind }) => kind !== 'none');
+  const replicas = database.replicas.filter(({ kind }) => kind !== 'none');
   const runningReplicas = replicas.filter(({ kind }) => !['gone', 'frozen', 'unknown'].includes(kind));
   const [newestReplica] = runningReplicas.toSorted((a, b) => (b.index ?? -1) - (a.index ?? -1));
-  if (action === undefined || newestReplica === undefined) return returnAdvice === '' ? {} : { fix: returnAdvice };
+  if (action === undefined || newestReplica === undefined) return bringBackText === '' ? {} : { fix: bringBackText };
   const remedy = { do: 'action', action: action.id, node: newestReplica.node } as const;
   const nodesWithoutIndex = replicas.filter(({ index }) => index === null).map(({ node }) => node);
   if (nodesWithoutIndex.length === 0)
     return advise(lab, `No copy is newer than that on ${newestReplica.node}. ${action.title}`, remedy);
   const caution = `The position of ${formatList(nodesWithoutIndex)} is not known. Writes that ${newestReplica.node} lacks would be lost.`;
-  const prefix = returnAdvice === '' ? '' : `${returnAdvice}. Otherwise: `;
+  const prefix = bringBackText === '' ? '' : `${bringBackText}. Otherwise: `;
   return advise(lab, `${prefix}${action.title}`, {
     ...remedy,
     caution,
@@ -145,33 +145,35 @@ function quorumAdvice({ lab, file, view }: DatabaseWarningFacts, returnAdvice: s
 }
 
 /** Warns if the status script prints fields that have no meaning for the kind of database. */
-function listIgnoredFieldWarnings({ file, view, reports }: DatabaseWarningFacts): readonly Warning[] {
-  const database = file.databases.find(({ id }) => id === view.id);
+function listIgnoredFieldWarnings({ file, view: database, reports }: DatabaseWarningFacts): readonly Warning[] {
+  const declaration = file.databases.find(({ id }) => id === database.id);
   const fields = new Set(
-    reports.flatMap(({ report }) => (database && report ? listIgnoredFields(database, report) : [])),
+    reports.flatMap(({ report: statusLine }) =>
+      declaration && statusLine ? listIgnoredFields(declaration, statusLine) : [],
+    ),
   );
-  if (database === undefined || fields.size === 0) return [];
-  const kind = database.leaderless ? 'leaderless' : database.kind;
-  const message = `The status script of ${view.short} prints ${formatList([...fields])}, which a ${kind} database ignores.`;
+  if (declaration === undefined || fields.size === 0) return [];
+  const kind = declaration.leaderless ? 'leaderless' : declaration.kind;
+  const message = `The status script of ${database.short} prints ${formatList([...fields])}, which a ${kind} database ignores.`;
   return [{ code: 'status/ignored', message, fix: 'Remove that from the recipe, or change its kind.' }];
 }
 
 /** Lists the warnings about a `primary` database that has several primaries, or no reachable one. */
 function listPrimaryWarnings(
-  { lab, file, view, reports }: DatabaseWarningFacts,
+  { lab, file, view: database, reports }: DatabaseWarningFacts,
   hasPersisted: HasPersisted,
 ): readonly Warning[] {
-  const { state, leaders } = getQuorum(view);
-  const { short, promotedBy, replicas } = view;
-  const rolePhrases = getRolePhrases(view);
+  const { state, leaders: primaries } = getQuorum(database);
+  const { short: shortTitle, promotedBy: failoverManager, replicas } = database;
+  const rolePhrases = getRolePhrases(database);
   if (state === 'split' && hasPersisted('split', warningDelaysMs.role)) {
     const demoteActionId = file.actions.find(({ repairs }) => repairs === 'old primary')?.id;
     // A failover manager may already have chosen a side. The losing primary then names the demoting action in its
     // status line, and the action is offered only for that node. Otherwise it is offered for each primary.
-    const losers = leaders.filter((node) =>
-      reports.some(({ name, report }) => name === node && report?.repair === demoteActionId),
+    const losingPrimaries = primaries.filter((node) =>
+      reports.some(({ name, report: statusLine }) => name === node && statusLine?.repair === demoteActionId),
     );
-    const nodesToDemote = losers.length > 0 ? losers : leaders;
+    const nodesToDemote = losingPrimaries.length > 0 ? losingPrimaries : primaries;
     const commands =
       demoteActionId === undefined
         ? []
@@ -179,42 +181,42 @@ function listPrimaryWarnings(
     return [
       {
         code: 'database/split',
-        message: `${short} is split: ${formatList(leaders)} take writes.`,
+        message: `${shortTitle} is split: ${formatList(primaries)} take writes.`,
         fix: `Only the writes of one can be kept.${commands.length === 0 ? '' : ` Give up those of a node: ${commands.join(' or ')}`}`,
       },
     ];
   }
   if (state !== 'no-leader' || !hasPersisted('none', warningDelaysMs.role)) return [];
-  const promoteActionId = file.databases.find(({ id }) => id === view.id)?.promote ?? null;
-  const standbys = replicas.filter(({ kind, answers, cut }) => kind === 'standby' && answers && cut !== true);
-  const [candidate] = standbys.toSorted((a, b) => (b.index ?? 0) - (a.index ?? 0));
+  const promoteActionId = file.databases.find(({ id }) => id === database.id)?.promote ?? null;
+  const reachableStandbys = replicas.filter(({ kind, answers, cut }) => kind === 'standby' && answers && cut !== true);
+  const [newestStandby] = reachableStandbys.toSorted((a, b) => (b.index ?? 0) - (a.index ?? 0));
   let advice: Advice = {};
-  if (promoteActionId !== null && candidate !== undefined)
+  if (promoteActionId !== null && newestStandby !== undefined)
     advice = advise(
       lab,
       `Bring ${rolePhrases.theActive} back, or promote a ${rolePhrases.backup}`,
-      actionRemedy(promoteActionId, candidate.node),
+      actionRemedy(promoteActionId, newestStandby.node),
     );
-  else if (promotedBy !== undefined) advice = { fix: `${promotedBy} has not promoted a ${rolePhrases.backup} yet.` };
+  else if (failoverManager !== undefined)
+    advice = { fix: `${failoverManager} has not promoted a ${rolePhrases.backup} yet.` };
   const message =
-    leaders[0] === undefined
-      ? `${short} has no ${rolePhrases.missing}, so writes fail.`
-      : `${leaders[0]} is ${rolePhrases.theActive} of ${short}, but is cut off, so writes from other nodes fail.`;
+    primaries[0] === undefined
+      ? `${shortTitle} has no ${rolePhrases.missing}, so writes fail.`
+      : `${primaries[0]} is ${rolePhrases.theActive} of ${shortTitle}, but is cut off, so writes from other nodes fail.`;
   return [
     {
       code: 'database/no-active',
       message,
       ...advice,
-      // Without `leaderlessSince`, no primary has been seen yet, so the lab may still be being set up.
-      ...(view.leaderlessSince === undefined ? { unfinished: true } : {}),
+      // If no primary has ever been seen, the lab may still be being set up.
+      ...(database.leaderlessSince === undefined ? { unfinished: true } : {}),
     },
   ];
 }
 
 /**
  * Turns the `outage` and `warning` fields of status lines into warnings. The same sentence from several nodes becomes
- * one warning. Its advice has three possible sources: a known cause that matches the sentence, a known cause in the
- * node's log, and the `repair` that the status line names.
+ * one warning.
  */
 function listReportedWarnings(facts: DatabaseWarningFacts): readonly Warning[] {
   const { reports, causeMatcher } = facts;
@@ -222,29 +224,37 @@ function listReportedWarnings(facts: DatabaseWarningFacts): readonly Warning[] {
     const reportsWithField = reports.filter(({ answers, report }) => answers && report?.[field] !== undefined);
     return [...new Set(reportsWithField.map(({ report }) => report?.[field]))].map((sentence): Warning => {
       const reportsWithSentence = reportsWithField.filter(({ report }) => report?.[field] === sentence);
-      const node = reportsWithSentence[0]?.name ?? '';
+      const [firstReport] = reportsWithSentence;
+      const node = firstReport?.name ?? '';
       const adviceFromLog = causeMatcher.findKnownAdvice(facts.collectSymptom(node));
       const adviceFromSentence = causeMatcher.findAdviceForText(sentence ?? '', node);
-      // Prefer the advice from the log, which includes a quote, unless the reported sentence points to a different
-      // cause.
-      const knownAdvice =
-        adviceFromSentence === null || adviceFromSentence.fix === adviceFromLog?.fix
-          ? adviceFromLog
-          : adviceFromSentence;
-      const repairAdvice = causeMatcher.findRepairAdvice(reportsWithSentence[0]?.report?.repair, node);
-      // A cause that matches the sentence takes priority over the repair that the status line names.
+      const adviceFromRepairField = causeMatcher.findRepairAdvice(firstReport?.report?.repair, node);
       return {
         code: `status/${field}`,
         message: `${formatList(reportsWithSentence.map(({ name }) => name))}: ${sentence}.`,
-        ...(adviceFromSentence === null ? (repairAdvice ?? knownAdvice) : knownAdvice),
+        ...chooseAdvice(adviceFromSentence, adviceFromRepairField, adviceFromLog),
         ...(reportsWithSentence.length === 1 ? { node } : {}),
       };
     });
   });
 }
 
+/**
+ * Chooses the first available advice: that of a known cause that matches the reported sentence, that of the `repair` in
+ * the status line, or that of a known cause in the node's log.
+ */
+function chooseAdvice(
+  fromSentence: Advice | null,
+  fromRepairField: Advice | null,
+  fromLog: Advice | null,
+): Advice | null {
+  if (fromSentence === null) return fromRepairField ?? fromLog;
+  // If both have the same fix, prefer the advice from the log, which includes a quote.
+  return fromSentence.fix === fromLog?.fix ? fromLog : fromSentence;
+}
+
 /** Advises on a member whose container is gone: replace it, or remove it from the cluster. */
-function replaceOrRemove(lab: string, node: string): Advice {
+function adviseReplaceOrRemove(lab: string, node: string): Advice {
   const replace = { do: 'replace-member', node } as const;
   const remove = { do: 'remove-member', node } as const;
   return {

@@ -24,26 +24,23 @@ import { refuseOversizedLoad, refuseUnsupportedLoad, refuseUnwritable } from './
 
 /**
  * One save or load of a lab's data (`quorate data`), from the first byte to the removal of its workspaces (temporary
- * folders in nodes).
+ * folders in nodes). Files are streamed, and never held whole in the backend's memory.
  * - For a load, the client calls `write` for each part of its files, then `preview`.
  * - For a save, the client calls `save`, then `read` for each part of the saved file.
- *
- * Files are streamed, and never held whole in the backend's memory. An upload is a stream of frames, each with a type
- * and a file mode: `D` creates a folder, `F` begins a file, and `B` appends bytes to that file.
  */
 export class DataTransfer {
-  /** The names of the user's files, for messages. */
+  /** The names of the user's files as one phrase, for messages. */
   readonly name: string;
-  /** The result of {@link preview}, or null before it has run and once the load has been planned. */
+  /** The result of {@link preview}. Null before the preview, and again once a run has taken it to load the files. */
   checked: (Pick<CheckedData, 'plan'> & { readonly preview: DataPreview }) | null = null;
   readonly #workspaces: DataWorkspace[] = [];
-  readonly #listeners = new Set<(text: string) => void>();
-  readonly #closing = new AbortController();
+  readonly #progressListeners = new Set<(text: string) => void>();
+  readonly #abortOnClose = new AbortController();
   /** The workspace and operator through which the recipe works on the node that accepts writes. Set by `#start`. */
   #server!: DataServer;
   #upload: InboundCopy | null = null;
   #savedChunks: AsyncGenerator<string> | null = null;
-  #closed: Promise<void> | null = null;
+  #closePromise: Promise<void> | null = null;
 
   private constructor(
     private readonly deps: RunsDeps,
@@ -74,8 +71,8 @@ export class DataTransfer {
    * @returns a function that removes the listener
    */
   watch(listener: (text: string) => void): () => void {
-    this.#listeners.add(listener);
-    return () => this.#listeners.delete(listener);
+    this.#progressListeners.add(listener);
+    return () => this.#progressListeners.delete(listener);
   }
 
   /** Streams one part of the user's files into the node. Resolves when the node is ready for more. @throws LabError */
@@ -83,9 +80,9 @@ export class DataTransfer {
     const upload = requireEarlierResult(this.#upload);
     if (entry !== undefined) {
       const path = Buffer.from(entry.path);
-      await upload.send(entry.isFolder ? encodeCopyFrame('D', 0o755, path) : encodeCopyFrame('F', 0o644, path));
+      await upload.send(entry.isFolder ? encodeFolderFrame(path) : encodeFileStartFrame(path));
     }
-    if (base64 !== '') await upload.send(encodeCopyFrame('B', 0, Buffer.from(base64, 'base64')));
+    if (base64 !== '') await upload.send(encodeFileBytesFrame(Buffer.from(base64, 'base64')));
   }
 
   /**
@@ -100,21 +97,23 @@ export class DataTransfer {
     server.note(`Checking ${name}`);
     await requireEarlierResult(this.#upload).end();
     this.#upload = null;
-    const names = request.inputs.map((input) => input.name);
-    const unpacked = await unpackWorkspaceFiles(server, names, { unpacks: data.accepts.includes('archives') });
+    const inputNames = request.inputs.map((input) => input.name);
+    const unpackFindings = await unpackWorkspaceFiles(server, inputNames, {
+      unpacks: data.accepts.includes('archives'),
+    });
     const { nodes } = requireView(lab);
     const requireMemory = (memoryMiB: number) => refuseOversizedLoad(name, memoryMiB, lab.request, nodes);
-    const checked = await data.check(server, { name, add: request.add, requireMemory });
-    const { diskMiB, ...description } = withFindings(checked.description, unpacked);
+    const checkResult = await data.check(server, { name, add: request.add, requireMemory });
+    const { diskMiB, ...description } = withFindings(checkResult.description, unpackFindings);
     requireMemory(description.memoryMiB);
     const isDiskNeedKnown = diskMiB > 0;
     if (isDiskNeedKnown) {
-      const members = nodes.flatMap((node) =>
-        node.state === 'running' && node.auxiliary === undefined ? node.name : [],
-      );
-      refuseFullDisk(name, diskMiB * 2 ** 20, await readDisks(server.operator, members));
+      const runningMembers = nodes
+        .filter((node) => node.state === 'running' && node.auxiliary === undefined)
+        .map((node) => node.name);
+      refuseFullDisk(name, diskMiB * 2 ** 20, await readDisks(server.operator, runningMembers));
     }
-    this.checked = { plan: (context) => checked.plan(context), preview: { database: title, ...description } };
+    this.checked = { plan: (context) => checkResult.plan(context), preview: { database: title, ...description } };
     return this.checked.preview;
   }
 
@@ -125,9 +124,9 @@ export class DataTransfer {
   async save(): Promise<SavedData> {
     const { data, title } = this.database;
     this.#server.note(`Saving the data on ${this.#server.workspace.node}`);
-    const { format, has, leftOut, notes, content } = await data.save(this.#server);
+    const { format, has: counts, leftOut, notes, content } = await data.save(this.#server);
     this.#savedChunks = encodeBase64Chunks(content);
-    return { database: title, format, has, leftOut, notes };
+    return { database: title, format, has: counts, leftOut, notes };
   }
 
   /** Returns the next part of the saved file in Base64, or null at its end. @throws LabError */
@@ -136,10 +135,10 @@ export class DataTransfer {
     return next.done === true ? null : next.value;
   }
 
-  /** Opens a workspace in the named node. It is closed together with this transfer. @throws LabError */
-  async openWorkspace(name: string, { found } = this.database.lab): Promise<DataWorkspace> {
-    const node = found.nodes.find((one) => one.node === name);
-    if (node === undefined) throw new LabError('engine/not-found', `${name} does not exist.`);
+  /** Opens a workspace in a node. The workspace is closed together with this transfer. @throws LabError */
+  async openWorkspace(nodeName: string, { found } = this.database.lab): Promise<DataWorkspace> {
+    const node = found.nodes.find((candidate) => candidate.node === nodeName);
+    if (node === undefined) throw new LabError('engine/not-found', `${nodeName} does not exist.`);
     const workspace = await DataWorkspace.open({ engine: this.deps.engine, node }, this.database.data.workspace ?? {});
     this.#workspaces.push(workspace);
     return workspace;
@@ -150,13 +149,13 @@ export class DataTransfer {
    * @throws LabError 'command/*'
    */
   close(): Promise<void> {
-    const close = async () => {
-      this.#closing.abort();
+    const abortAndCleanUp = async () => {
+      this.#abortOnClose.abort();
       await this.#upload?.cancel();
       await waitForAll(this.#workspaces.map((workspace) => workspace.close()));
     };
-    this.#closed ??= close();
-    return this.#closed;
+    this.#closePromise ??= abortAndCleanUp();
+    return this.#closePromise;
   }
 
   /** Opens the workspace on the node that accepts writes. For a load, also starts the upload into its folder `in`. */
@@ -165,17 +164,22 @@ export class DataTransfer {
     const isLoad = this.request.inputs.length > 0;
     if (isLoad) refuseUnwritable(requireView(lab));
     const workspace = await this.openWorkspace(writer);
-    const { signal } = this.#closing;
+    const { signal } = this.#abortOnClose;
     const operator = createUnrecordedOperator(this.deps.engine, lab.found, signal, dataTimeoutMs);
-    const note = (text: string) => this.#listeners.forEach((listener) => listener(text));
+    const note = (text: string) => this.#progressListeners.forEach((listener) => listener(text));
     this.#server = { lab, workspace, operator, signal, note };
     if (!isLoad) return;
     refuseFullDisk(this.name, this.request.bytes, [{ nodes: [writer], freeBytes: workspace.freeBytes }]);
-    // The name `.` copies into the folder `in` itself. A `D` frame without a path stands for that folder.
+    // The name `.` copies into the folder `in` itself, and a frame without a path stands for that folder.
     this.#upload = await InboundCopy.start(workspace.place, { path: `${workspace.folder}/in`, name: '.' });
-    await this.#upload.send(encodeCopyFrame('D', 0o755));
+    await this.#upload.send(encodeFolderFrame());
   }
 }
+
+// An upload is a stream of frames, each with a type and a file mode.
+const encodeFolderFrame = (path?: Buffer) => encodeCopyFrame('D', 0o755, path);
+const encodeFileStartFrame = (path: Buffer) => encodeCopyFrame('F', 0o644, path);
+const encodeFileBytesFrame = (bytes: Buffer) => encodeCopyFrame('B', 0, bytes);
 
 /**
  * Returns a value that an earlier call on a transfer must have produced.

@@ -36,21 +36,18 @@ interface DrillStores {
  */
 export async function planDrill(
   deps: RunsDeps,
-  name: string,
+  labName: string,
   options: DrillParameters,
   stores: DrillStores,
 ): Promise<RunPlan> {
-  const lab = await readTrialLab(deps, name);
-  await stores.open.assertNoOtherTrial(name, lab.found);
+  const lab = await readTrialLab(deps, labName);
+  await stores.open.assertNoOtherTrial(labName, lab.found);
   return buildDrillPlan(deps, lab, options, stores);
 }
 
 /**
- * Builds the plan of a drill for a lab that has already been read. It does not check for other trials. It chooses the
- * node to break and the node to write from, and plans the fault and any manual promotion. It then assembles the
- * `DrillRun`, with a measurement and a guard for the user's data. `canary` is the recipe's definition of its test
- * client and its failover commands.
- * @throws LabError 'input/*'
+ * Builds the plan of a drill for a lab that has already been read, without checking for other trials. It chooses the
+ * node to break and the node to write from, and plans the fault and any manual promotion.
  */
 export function buildDrillPlan(
   deps: RunsDeps,
@@ -65,7 +62,8 @@ export function buildDrillPlan(
   const leader = findDatabaseLeader(database);
   const drillRequest: DrillRequest = { ...lab, nodes: listReplicaNodes(lab), target, fault: options.fault };
   const fault = planDrillFault(options.fault, requireNodeContainer(lab, target), deps.engine, canary);
-  const { remedy } = fault;
+  const { remedy: repairCommands } = fault;
+  const isRestartedBySupervisor = repairCommands === null;
   const promotion: ManualPromotion = {
     candidate: canary.chooseCandidate?.(drillRequest) ?? null,
     commands: canary.promote?.(drillRequest) ?? [],
@@ -82,9 +80,9 @@ export function buildDrillPlan(
     from: writerNode,
     eventText: fault.eventText,
     // A function, because the commands to rejoin depend on how far the promotion has got.
-    remedy: remedy && (() => [...remedy, ...formatNodeCommands(promotion.rejoin())]),
-    // Without a remedy, a supervisor restarts the killed server, so nothing has to move off the node.
-    failoverResources: remedy === null ? [] : (canary.workloads?.listFailovers(view, target) ?? []),
+    remedy: isRestartedBySupervisor ? null : () => [...repairCommands, ...formatNodeCommands(promotion.rejoin())],
+    // If the server comes back by itself, nothing has to move off the node.
+    failoverResources: isRestartedBySupervisor ? [] : (canary.workloads?.listFailovers(view, target) ?? []),
     parameters: options,
   };
   const record = createTrialRecord('drill', lab.found, {
@@ -94,39 +92,45 @@ export function buildDrillPlan(
   const trial = new Trial(deps, lab, record, open);
   const measurement = new DrillMeasurement(subject, createInstruments(trial, subject));
   const guard = new DrillGuard(recipe, canary, drillRequest, options);
-  const run = new DrillRun(trial, { subject, measurement, fault, promotion, guard, results });
+  const drillRun = new DrillRun(trial, { subject, measurement, fault, promotion, guard, results });
   const runInfo = { kind: 'drill', lab: request.name, title: `Drill: ${fault.title.toLowerCase()}` } as const;
   const buildPlan = (phase: 'conduct' | 'repair'): RunPlan => ({
     ...buildTrialRunPlan(deps, runInfo, {
-      conduct: (stage) => run[phase](stage),
-      isRolledBack: () => run.isRolledBack(),
+      conduct: (stage) => drillRun[phase](stage),
+      isRolledBack: () => drillRun.isRolledBack(),
     }),
     getDrillView: () => measurement.view(),
     // While the node is broken, the finished run offers its repair as a second run.
-    planRepair: () => (run.isBroken ? buildPlan('repair') : null),
+    planRepair: () => (drillRun.isBroken ? buildPlan('repair') : null),
   });
   return buildPlan('conduct');
 }
 
 /**
- * Collects what a drill measures with: the test clients, the lab's views, and if available a virtual address and pings.
+ * Collects what a drill measures with: the test clients and the lab's views, and if the lab has them, a watch on its
+ * virtual address and pings between workloads.
  */
 function createInstruments(trial: Trial, { target, from }: DrillSubject): DrillInstruments {
-  const { deps, name, lab, clients, rows, sockets } = trial;
+  const { deps, name: labName, lab, clients, rows, sockets } = trial;
   const pingEndpoints = lab.canary.workloads?.choosePingEndpoints(lab.view, target, from) ?? null;
   const virtualAddress = findVirtualAddress(lab.view, clients.parts.createClient(from).remotes);
   return {
     clients,
     rows,
-    watchViews: (onView, onGone) => subscribeToLabViews(deps, name, onView, onGone),
+    watchViews: (onView, onGone) => subscribeToLabViews(deps, labName, onView, onGone),
     watchAddressArrivals:
-      virtualAddress &&
-      ((onArrival) => {
-        const nodes = new Map(listReplicaNodes(lab).map((node) => [node, sockets.forNode(node)]));
-        return watchAddress(nodes, virtualAddress.address, (node, at) => onArrival(virtualAddress.name, node, at));
-      }),
+      virtualAddress === null
+        ? null
+        : (onArrival) => {
+            const socketsByNode = new Map(listReplicaNodes(lab).map((node) => [node, sockets.forNode(node)]));
+            return watchAddress(socketsByNode, virtualAddress.address, (node, at) =>
+              onArrival(virtualAddress.name, node, at),
+            );
+          },
     startPings:
-      pingEndpoints &&
-      ((onChange) => new DataPathMonitor(pingEndpoints, sockets.forNode(pingEndpoints.from.node), Date.now, onChange)),
+      pingEndpoints === null
+        ? null
+        : (onChange) =>
+            new DataPathMonitor(pingEndpoints, sockets.forNode(pingEndpoints.from.node), Date.now, onChange),
   };
 }

@@ -19,7 +19,6 @@ export interface RecorderDeps {
  * from them.
  */
 export class WalkthroughRecorder {
-  /** When the recording began, in milliseconds since 1970. */
   readonly since = Date.now();
   readonly #recording = new LabRecording();
   readonly #unsubscribe: () => void;
@@ -35,9 +34,9 @@ export class WalkthroughRecorder {
     onEnd: (error: WireError | null) => void,
   ) {
     const onView = (view: LabView) => {
-      const isFirst = this.#recording.request === null;
+      const hadBegun = this.#hasBegun();
       this.#recording.add(view);
-      if (isFirst && this.#recording.request !== null) onBegin();
+      if (!hadBegun && this.#hasBegun()) onBegin();
     };
     this.#unsubscribe = deps.client.subscribe('lab', { lab }, onView, onEnd);
   }
@@ -49,18 +48,23 @@ export class WalkthroughRecorder {
   async draft(): Promise<string> {
     await this.#captureCurrentView();
     const { request } = this.#recording;
-    const recipe = (request && findLabRecipe(this.deps.recipes, request))?.info ?? null;
-    const minutes = Math.max(1, Math.round((Date.now() - this.since) / 60_000));
+    const recipe = request === null ? null : (findLabRecipe(this.deps.recipes, request)?.info ?? null);
+    const durationMinutes = Math.max(1, Math.round((Date.now() - this.since) / 60_000));
     return buildWalkthroughDraft(
       this.#recording,
       await readCommandsTypedSince(this.deps.engine, this.lab, this.since),
       recipe,
-      minutes,
+      durationMinutes,
     );
   }
 
   close(): void {
     this.#unsubscribe();
+  }
+
+  /** The recording begins with the first view from which it learns the lab's request. */
+  #hasBegun(): boolean {
+    return this.#recording.request !== null;
   }
 
   /**

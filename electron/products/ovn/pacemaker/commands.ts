@@ -15,25 +15,29 @@ export const virtualIpResource = 'VirtualIP';
 export const pcs = (node: string, line: string, ...extraArgs: readonly CommandArgument[]): NodeCommand =>
   on(node, 'pcs', ...line.split(' '), ...extraArgs);
 
-/** Returns the address that clients connect to: the virtual IP address, or that of the balancer. */
-export const getMasterIp = (subnets: OvnSubnets, { masterIp: host }: PacemakerSettings) => `${subnets.mgmt}.${host}`;
+/** Returns the master IP, which clients connect to: the virtual IP address, or the address of the load balancer. */
+export const getMasterIp = (subnets: OvnSubnets, { masterIp: lastOctet }: PacemakerSettings) =>
+  `${subnets.mgmt}.${lastOctet}`;
 
 /** Returns the remotes at which clients find the Northbound and the Southbound, e.g. `tcp:172.28.31.100:6641`. */
-export const formatMasterRemotes = (ip: string, { nbPort, sbPort, nbProtocol, sbProtocol }: PacemakerSettings) => ({
-  nb: `${nbProtocol}:${ip}:${nbPort}`,
-  sb: `${sbProtocol}:${ip}:${sbPort}`,
+export const formatMasterRemotes = (
+  masterIp: string,
+  { nbPort, sbPort, nbProtocol, sbProtocol }: PacemakerSettings,
+) => ({
+  nb: `${nbProtocol}:${masterIp}:${nbPort}`,
+  sb: `${sbProtocol}:${masterIp}:${sbPort}`,
 });
 
 /**
- * Builds a command that generates and captures a password for hacluster, the user of pcs. Only `pcs host auth` needs
- * it.
+ * Builds a command that generates a password for hacluster, the user of pcs. Later commands can use its output as
+ * `{ captured: 'hacluster' }`.
  */
 export const buildPasswordCommand = (node: string): NodeCommand => ({
   ...on(node, 'cat', '/proc/sys/kernel/random/uuid'),
   capture: { name: 'hacluster', secret: true },
 });
 
-/** Builds the commands that set that password on a node, and wait until its pcsd accepts requests. */
+/** Builds the commands that set hacluster's password on a node, and wait until the node's pcsd accepts connections. */
 export const buildPcsdSetupCommands = (node: string): readonly NodeCommand[] => [
   { ...on(node, 'chpasswd'), stdin: ['hacluster:', { captured: 'hacluster' }] },
   on(node, 'socat', '-u', 'OPEN:/dev/null', 'TCP:127.0.0.1:2224,retry=1000,interval=0.02'),
@@ -54,8 +58,8 @@ export const buildHostAuthCommand = (node: string, labNodes: readonly OvnNodeAdd
 });
 
 /**
- * Builds a command that waits up to 30 s until Pacemaker serves its configuration, the CIB. Checking for its socket
- * first takes less processor time than a query.
+ * Builds a command that waits up to 30 s until Pacemaker serves the CIB. It checks for the CIB's socket before each
+ * query, which saves processor time.
  */
 export const waitForCib = (node: string): NodeCommand =>
   on(
@@ -65,28 +69,29 @@ export const waitForCib = (node: string): NodeCommand =>
   );
 
 /**
- * Builds a command that makes Pacemaker on one node forget a removed node. Otherwise that node would return to the
- * configuration with the next change of membership. The command retries for up to 30 s, because `crm_node --remove`,
- * which pcs also uses, does not wait for a response: 12 of 20 requests were lost with Pacemaker 2.1.5.
+ * Builds a command that makes Pacemaker on `executingNode` forget a removed node, which would otherwise return to the
+ * CIB with the next change of membership.
+ * The command retries for up to 30 s, because `crm_node --remove` does not wait for a response: 12 of 20 requests were
+ * lost with Pacemaker 2.1.5.
  */
-export const buildForgetNodeCommand = (executingNode: string, node: string): NodeCommand =>
+export const buildForgetNodeCommand = (executingNode: string, removedNode: string): NodeCommand =>
   on(
     executingNode,
     ...['timeout', '30', 'sh', '-c'],
     'until crm_node --force --remove "$1" && ! crm_node --list | grep -w "$1"; do sleep 0.2; done',
-    ...['sh', node],
+    ...['sh', removedNode],
   );
 
 /**
- * Builds the command that configures a node as a chassis that connects to the virtual IP address. With the setting
- * `demo`, it also adds the node's workload port.
+ * Builds the command that configures a node as a chassis that connects to the master IP. With the setting `demo`, it
+ * also adds the node's workload port.
  */
 export function buildPacemakerChassisCommand(
   labNode: OvnNodeAddresses,
-  ip: string,
+  masterIp: string,
   settings: PacemakerSettings,
 ): NodeCommand {
-  const { nb, sb } = formatMasterRemotes(ip, settings);
+  const { nb, sb } = formatMasterRemotes(masterIp, settings);
   return on(
     labNode.node,
     ...'ovs-vsctl --timeout=20 set open_vswitch .'.split(' '),
@@ -101,9 +106,6 @@ export function buildPacemakerChassisCommand(
   );
 }
 
-/**
- * Lists the runit services that are clients of the databases and that Pacemaker does not manage. After `sv up` they
- * also start with the node.
- */
+/** Lists the runit services that are clients of the databases, and that Pacemaker does not manage. */
 export const listClientServices = ({ manageNorthd }: PacemakerSettings): readonly string[] =>
   manageNorthd ? ['ovn-controller'] : ['ovn-northd', 'ovn-controller'];

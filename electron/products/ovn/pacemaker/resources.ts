@@ -6,7 +6,7 @@ import { ovndbClone, pcs, ovndbResource, virtualIpResource } from './commands.ts
 import type { PacemakerSettings } from './settings.ts';
 import { agentCertificates } from './tls.ts';
 
-/** The files with the old and the new cluster configuration. Both stay on the node, so that users can read them. */
+/** The files with the old and the new CIB. Both stay on the node, so that users can read them. */
 const [originalCibFile, preparedCibFile] = ['/root/cluster-before.xml', '/root/cluster.xml'];
 
 /**
@@ -14,54 +14,57 @@ const [originalCibFile, preparedCibFile] = ['/root/cluster-before.xml', '/root/c
  * machine.
  */
 const operationTimeouts = 'op start timeout=90s op stop timeout=60s';
-const operationsNote =
+const timeoutsNote =
   'The longer timeouts are for busy machines, because Pacemaker does not repeat a start or stop that took too long.';
 
 /** The value of `isDone` for a step that is always planned. */
 const neverDone = false;
 
 /**
- * Plans the creation of the Pacemaker resources from OVN's documentation (for pcs 0.9), in the syntax of pcs 0.11. The
- * notes of the steps show the differences. The configuration is prepared in a file and pushed as a whole
- * ({@link pushCibStep}), as pcs(8) recommends. So Pacemaker decides only once, and an interrupted plan leaves nothing
- * behind.
+ * Plans the creation of the Pacemaker resources that OVN's documentation describes. The documentation is for pcs 0.9,
+ * and each step's note says how its command differs for pcs 0.11.
+ * The steps only change a file, which {@link pushCibStep} then pushes as a whole, as pcs(8) recommends. So Pacemaker
+ * reacts only once, and an interrupted plan leaves the cluster unchanged.
  * @param isClusterRunning false for a new cluster, which is configured before it starts
- * @param view the lab's state, which shows the resources that need not be created again. Null if there are none
+ * @param view shows which resources exist already. With null, all are created
  */
 export function prepareResourcesSteps(
   executingNode: string,
-  ip: string,
+  masterIp: string,
   settings: PacemakerSettings,
   isClusterRunning: boolean,
   view: LabView | null,
 ): readonly Step[] {
-  const entities = view?.entities?.entities ?? [];
-  const exists = (name: string) => entities.some((one) => one.name === name);
+  const resources = view?.entities?.entities ?? [];
+  const resourceExists = (name: string) => resources.some((resource) => resource.name === name);
   const findFact = (name: string, id: FactId) =>
-    entities.find((one) => one.name === name)?.facts.find((fact) => fact.id === id);
-  const addressConstraints = findFact(virtualIpResource, 'constraints')?.parts ?? {};
+    resources.find((resource) => resource.name === name)?.facts.find((fact) => fact.id === id);
+  const virtualIpConstraints = findFact(virtualIpResource, 'constraints')?.parts ?? {};
+  const hasOrderConstraint = virtualIpConstraints['afterPromotion'] === ovndbClone;
+  const hasColocationConstraint = virtualIpConstraints['colocated'] !== undefined;
+  const isDatabasePromotable = findFact(ovndbResource, 'clone')?.value === ovndbClone;
   const { monitor } = settings;
   // Returns a step that runs a `pcs` line against the prepared file, or no step if the cluster already has that change.
-  const stepUnlessDone = (isDone: boolean, id: string, title: string, line: string, note: string): readonly Step[] =>
-    isDone ? [] : [commandsStep(id, title, [[pcs(executingNode, `-f ${preparedCibFile} ${line}`)]], { note })];
+  const stepUnlessDone = (isDone: boolean, id: string, title: string, pcsLine: string, note: string): readonly Step[] =>
+    isDone ? [] : [commandsStep(id, title, [[pcs(executingNode, `-f ${preparedCibFile} ${pcsLine}`)]], { note })];
   // Create the virtual IP address, and tie it to the promoted server. A lab with a load balancer needs neither.
-  const addressSteps = () => [
+  const planVirtualIpSteps = () => [
     ...stepUnlessDone(
-      exists(virtualIpResource),
+      resourceExists(virtualIpResource),
       'address',
       'Create the resource for the address',
-      `resource create ${virtualIpResource} ocf:heartbeat:IPaddr2 ip=${ip} ${operationTimeouts} op monitor interval=${monitor.address}s`,
-      `In the documentation: op monitor interval=30s. ${operationsNote}`,
+      `resource create ${virtualIpResource} ocf:heartbeat:IPaddr2 ip=${masterIp} ${operationTimeouts} op monitor interval=${monitor.address}s`,
+      `In the documentation: op monitor interval=30s. ${timeoutsNote}`,
     ),
     ...stepUnlessDone(
-      addressConstraints['afterPromotion'] === ovndbClone,
+      hasOrderConstraint,
       'order',
       'Promote first, then start the address',
       `constraint order promote ${ovndbClone} then ${virtualIpResource}`,
       'As in the documentation.',
     ),
     ...stepUnlessDone(
-      addressConstraints['colocated'] !== undefined,
+      hasColocationConstraint,
       'colocation',
       'Keep the address with the promoted server',
       `constraint colocation add ${virtualIpResource} with Promoted ${ovndbClone} score=INFINITY`,
@@ -80,29 +83,29 @@ export function prepareResourcesSteps(
       ],
       { note: 'The next steps change this file. It is then pushed to the cluster as a whole.' },
     ),
-    ...(exists(ovndbResource)
-      ? repairSteps(stepUnlessDone, findFact(ovndbResource, 'clone')?.value === ovndbClone)
+    ...(resourceExists(ovndbResource)
+      ? planResourceRepairSteps(stepUnlessDone, isDatabasePromotable)
       : stepUnlessDone(
           neverDone,
           'resource',
           'Create the promotable resource for the databases',
           [
             `resource create ${ovndbResource} ocf:ovn:ovndb-servers`,
-            ...agentParameters(ip, settings),
+            ...listAgentParameters(masterIp, settings),
             operationTimeouts,
             `op monitor interval=${monitor.unpromoted}s`,
             `op monitor role=Promoted interval=${monitor.promoted}s`,
             `promotable ${ovndbClone} notify=true`,
           ].join(' '),
-          `In the documentation: pcs resource create ${ovndbResource} ocf:ovn:ovndb-servers master_ip=x.x.x.x ${settings.hasLoadBalancer ? 'listen_on_master_ip_only="no" ' : ''}ovn_ctl=<path of the ovn-ctl script> op monitor interval="10s" op monitor role=Master interval="15s", then pcs resource master ${ovndbClone} ${ovndbResource} meta notify="true". Both words for the promoted role no longer exist, nor does the documented path of ovn_ctl in /usr/share/openvswitch. notify must not follow the word meta in a single command: it would be set on the resource instead of the clone and have no effect. ${operationsNote}`,
+          `In the documentation: pcs resource create ${ovndbResource} ocf:ovn:ovndb-servers master_ip=x.x.x.x ${settings.hasLoadBalancer ? 'listen_on_master_ip_only="no" ' : ''}ovn_ctl=<path of the ovn-ctl script> op monitor interval="10s" op monitor role=Master interval="15s", then pcs resource master ${ovndbClone} ${ovndbResource} meta notify="true". Both words for the promoted role no longer exist, nor does the documented path of ovn_ctl in /usr/share/openvswitch. notify must not follow the word meta in a single command: it would be set on the resource instead of the clone and have no effect. ${timeoutsNote}`,
         )),
-    ...(settings.hasLoadBalancer ? [] : addressSteps()),
+    ...(settings.hasLoadBalancer ? [] : planVirtualIpSteps()),
   ];
 }
 
 /**
- * A step that pushes the prepared configuration to the cluster. It pushes only the differences, because the nodes add
- * themselves to the configuration in the meantime.
+ * A step that pushes the prepared CIB to the cluster. It pushes only the differences, because the nodes add themselves
+ * to the cluster's CIB in the meantime.
  */
 export const pushCibStep = (executingNode: string): Step =>
   commandsStep(
@@ -113,11 +116,11 @@ export const pushCibStep = (executingNode: string): Step =>
   );
 
 /**
- * Plans the repair of an existing resource. In an incomplete lab of an older Quorate, it may be disabled and not
- * promotable.
+ * Plans the repair of the existing database resource, which may be disabled and not promotable if an older Quorate left
+ * the lab incomplete.
  */
-const repairSteps = (
-  stepUnlessDone: (isDone: boolean, id: string, title: string, line: string, note: string) => readonly Step[],
+const planResourceRepairSteps = (
+  stepUnlessDone: (isDone: boolean, id: string, title: string, pcsLine: string, note: string) => readonly Step[],
   isPromotable: boolean,
 ): readonly Step[] => [
   ...stepUnlessDone(
@@ -137,10 +140,10 @@ const repairSteps = (
 ];
 
 /** Returns the required parameters of the resource agent, and those that differ from its defaults. */
-function agentParameters(ip: string, settings: PacemakerSettings): readonly string[] {
+function listAgentParameters(masterIp: string, settings: PacemakerSettings): readonly string[] {
   const { ovnCtl, nbPort, sbPort, nbProtocol, sbProtocol, manageNorthd, probeInterval } = settings;
   return [
-    `master_ip=${ip}`,
+    `master_ip=${masterIp}`,
     ...(settings.hasLoadBalancer ? ['listen_on_master_ip_only=no'] : []),
     `ovn_ctl=${ovnCtl}`,
     // The agent's defaults are the ports 6641 and 6642, TCP, and a probe interval of 5000 ms.

@@ -9,13 +9,12 @@ import { on } from '../../../core/recipes/commands.ts';
 const tunnelOverheadBytes = 58;
 
 /**
- * Builds a command that lowers the MTU of all workloads of a node, to leave room for the tunnel headers. Without that,
+ * Builds a command that lowers the MTU of all workloads of a node, to leave room for the tunnel headers. Otherwise
  * pings work, but TCP hangs at its first full segment.
- * The command only sets the MTU of `br-int`. Open vSwitch gives the smallest MTU of a bridge to each internal port
- * without its own `mtu_request` (ovs-vswitchd.conf.db(5)), so this also covers ports that exist already or are made by
- * hand.
- * The MTU is computed in the node, because only the node knows the MTU of its networks. On an Incus cluster, an
- * administrator chooses them.
+ * It is enough to set the MTU of `br-int`: Open vSwitch gives the smallest MTU of a bridge to each of its internal
+ * ports that has no `mtu_request` (ovs-vswitchd.conf.db(5)).
+ * The MTU is computed in the node, because Quorate does not know the MTU of every network. On an Incus cluster, for
+ * example, an administrator chooses it.
  * @param precedingArgs other commands of ovs-vsctl for the same transaction, ending with `--`
  */
 export function buildWorkloadMtuCommand(

@@ -19,70 +19,70 @@ import { asPostgresScript, restartServerScript, alterSystemScript, sqlScript, wh
 
 /**
  * Returns the shell scripts of a test client that uses `psql`. The scripts get the name of a series as `$drill`, and
- * the number of a write as `$n`. The script `has` reads the replica on its own node, which only the superuser can do.
- * In the result, `database` is Quorate's id of the database, and `failover` is the number of seconds within which
- * writes must work again.
- * @param database the name of the PostgreSQL database that `has` reads
- * @param connect a script that sets libpq's variables for the client's login
+ * the number of a write as `$n`.
+ * @param loginScript sets libpq's variables for the client's login
  */
-export function psqlClient(database: string, connect: string): ClientScripts {
+export function psqlClient(databaseName: string, loginScript: string): ClientScripts {
   const buildClientScript = (statement: string) =>
-    `${connect}\nPGCONNECT_TIMEOUT=${clientTimeoutExpression(2)} psql -XAtq -v ON_ERROR_STOP=1 -c "${statement}"`;
+    `${loginScript}\nPGCONNECT_TIMEOUT=${clientTimeoutExpression(2)} psql -XAtq -v ON_ERROR_STOP=1 -c "${statement}"`;
   return {
+    // Quorate's id of the database, which is not its name in PostgreSQL.
     database: 'postgres',
+    // Writes must work again within this many seconds.
     failover: 15,
     prepare: buildClientScript('CREATE TABLE IF NOT EXISTS recipe_test (drill text, n int)'),
     write: buildClientScript("INSERT INTO recipe_test VALUES ('$drill', $n)"),
-    has: `psql -XAt ${database} -c "SELECT n FROM recipe_test WHERE drill = '$drill' AND n = $n" | grep .`,
+    // Whether the replica on this node has the write. Only the superuser can read that replica directly.
+    has: `psql -XAt ${databaseName} -c "SELECT n FROM recipe_test WHERE drill = '$drill' AND n = $n" | grep .`,
     list: buildClientScript('TABLE recipe_test'),
   };
 }
 
 /**
- * Returns a builder of troubles that run one script on the primary or on a standby, and expect a warning about that
- * node. In a trouble:
- * - `stage` causes the fault, and `mend` repairs it by hand;
- * - `says` is the warning that Quorate must show: its `code`, `texts` in its message or advice, and a `quote` from the
- *   log. With none of these, any warning about the node is enough;
- * - `expect` says whether clients can still write, and which nodes the lab can lose;
- * - `loses` means that the repair discards writes, and `leavesNoTrace` that the next test can reuse the repaired lab;
- * - `challenge` offers the trouble as an exercise, with a `report` of the symptom and a hint where to `look`. With
- *   `alone`, it is never combined with another trouble.
+ * Returns a builder of troubles that run one script on the primary (`leader`) or on a standby (`follower`), and expect
+ * a warning about that node.
+ * @param expectedHeadline whether clients can still write, and which nodes the lab can lose
  */
-const troubleOn =
-  (targetNode: 'leader' | 'follower', expect: ExpectedVerdict) =>
-  (name: string, title: string, script: string, says: ExpectedWarning): Trouble => ({
+const createTroubleBuilder =
+  (targetNode: 'leader' | 'follower', expectedHeadline: ExpectedVerdict) =>
+  (name: string, title: string, script: string, expectedWarning: ExpectedWarning): Trouble => ({
     name,
     title,
     stage: [{ on: targetNode, run: script }],
-    says: { about: targetNode, ...says },
-    expect,
+    says: { about: targetNode, ...expectedWarning },
+    expect: expectedHeadline,
   });
 
-/** Declares a trouble on the primary that blocks writes, and whose advice fully reverts it. */
-const onPrimary = (...args: Parameters<typeof onStandby>): Trouble => ({
-  ...troubleOn('leader', 'no-writes')(...args),
+/**
+ * Declares a trouble on the primary that blocks writes. Following the warning's advice reverts it fully, so the next
+ * test case can reuse the lab.
+ */
+const blockingTroubleOnPrimary = (...args: Parameters<typeof troubleOnStandby>): Trouble => ({
+  ...createTroubleBuilder('leader', 'no-writes')(...args),
   leavesNoTrace: true,
 });
 /** Declares a trouble on a standby, after which clients can still write, and the lab can only lose a standby. */
-const onStandby = troubleOn('follower', 'followers');
+const troubleOnStandby = createTroubleBuilder('follower', 'followers');
 
 /**
- * Returns the troubles of the primary that apply to every recipe with PostgreSQL.
- * @param role the name of the clients' role
+ * An expected warning can demand a `code`, `texts` in its message or advice, and a `quote` from the log. This one
+ * demands nothing.
  */
-export const postgresPrimaryTroubles = (role: string): readonly Trouble[] => [
-  onPrimary(
+const anyWarning: ExpectedWarning = {};
+
+/** Returns the troubles of the primary that apply to every recipe with PostgreSQL. */
+export const postgresPrimaryTroubles = (clientRole: string): readonly Trouble[] => [
+  blockingTroubleOnPrimary(
     'primary-killed',
     'The server of the primary was killed',
     asPostgresScript(`pkill -KILL -F ${pidFile}`),
-    {},
+    anyWarning,
   ),
   {
-    ...onPrimary(
+    ...blockingTroubleOnPrimary(
       'role-read-only',
       'The role of clients is read-only',
-      sqlScript(`ALTER ROLE ${role} SET default_transaction_read_only = on`),
+      sqlScript(`ALTER ROLE ${clientRole} SET default_transaction_read_only = on`),
       {
         code: 'client/refused',
         quote: 'read-only transaction',
@@ -91,31 +91,31 @@ export const postgresPrimaryTroubles = (role: string): readonly Trouble[] => [
     challenge: {
       level: 'medium',
       report: 'The application can read, but every write fails.',
-      look: `Try a write as the application: \`psql -h $leaderAddress -U ${role} ${role}\`. Then see what its role brings along: \`psql -c "\\drds"\``,
+      look: `Try a write as the application: \`psql -h $leaderAddress -U ${clientRole} ${clientRole}\`. Then see what its role brings along: \`psql -c "\\drds"\``,
     },
   },
-  onPrimary(
+  blockingTroubleOnPrimary(
     'password-changed',
     'The password of clients was changed',
-    sqlScript(`ALTER ROLE ${role} PASSWORD 'other'`),
+    sqlScript(`ALTER ROLE ${clientRole} PASSWORD 'other'`),
     {
       code: 'client/refused',
       quote: 'password authentication failed',
     },
   ),
-  onPrimary(
+  blockingTroubleOnPrimary(
     'password-expired',
     'The password of clients has expired',
-    sqlScript(`ALTER ROLE ${role} VALID UNTIL '2020-01-01'`),
+    sqlScript(`ALTER ROLE ${clientRole} VALID UNTIL '2020-01-01'`),
     {
       texts: ['has expired'],
     },
   ),
   {
-    ...onPrimary(
+    ...blockingTroubleOnPrimary(
       'clients-rejected',
       'pg_hba.conf rejects the clients',
-      `sed -i '1i host ${role} ${role} all reject' ${postgresConfigFolder}/pg_hba.conf && systemctl reload postgresql`,
+      `sed -i '1i host ${clientRole} ${clientRole} all reject' ${postgresConfigFolder}/pg_hba.conf && systemctl reload postgresql`,
       { code: 'client/refused', quote: 'pg_hba.conf' },
     ),
     challenge: {
@@ -125,9 +125,9 @@ export const postgresPrimaryTroubles = (role: string): readonly Trouble[] => [
     },
   },
   {
-    // This trouble does not use `onPrimary`: its advice can be to wait for any standby, which does not restore the
-    // previous state.
-    ...troubleOn('leader', 'no-writes')(
+    // This trouble does not use `blockingTroubleOnPrimary`, because the lab cannot be reused: the advice can be to wait
+    // for any standby, which does not restore the previous setting.
+    ...createTroubleBuilder('leader', 'no-writes')(
       'synchronous-typo',
       'Commits wait for a standby that does not exist',
       alterSystemScript("synchronous_standby_names = 'typo'"),
@@ -137,25 +137,27 @@ export const postgresPrimaryTroubles = (role: string): readonly Trouble[] => [
     ),
     challenge: {
       level: 'medium',
+      // Never combine this challenge with another trouble.
       alone: true,
       report: 'Reads work, but every write hangs.',
       look: 'Begin a write, and see on $leader what it waits for: `psql -c "SELECT wait_event, query FROM pg_stat_activity"`',
     },
   },
   {
-    ...onPrimary(
+    ...blockingTroubleOnPrimary(
       'config-typo',
       'The configuration of the primary has a typo',
       `systemctl stop postgresql && echo 'wal_level = high' >${postgresConfigFolder}/conf.d/typo.conf && ! systemctl start postgresql`,
       { texts: ['Correct'], quote: 'wal_level' },
     ),
+    // `mend` is the repair by hand.
     mend: [{ on: 'leader', run: `rm ${postgresConfigFolder}/conf.d/typo.conf && systemctl start postgresql` }],
   },
 ];
 
 /**
- * A script that puts `pg_wal` on a small disk and fills that disk. The existing WAL files may not fit there, so they
- * are only linked, and only new ones are written to it.
+ * A script that puts `pg_wal` on a small disk and fills that disk. The existing WAL files may not fit there, so the
+ * disk only gets symbolic links to them.
  */
 export const fillLogDisk = `${whileStopped(
   `mv ${walFolder} ${postgresDataFolder}.wal && mkdir /dev/shm/wal && ln -s ${postgresDataFolder}.wal/* /dev/shm/wal/ && ln -s /dev/shm/wal ${walFolder}`,
@@ -168,7 +170,8 @@ const standbyTroubles: readonly Trouble[] = [
     freeze: asPostgresScript('pkill -STOP -x postgres'),
   }),
   {
-    ...onStandby('disk-full', 'The disk of a standby is full', fillLogDisk, { texts: ['Make room'] }),
+    ...troubleOnStandby('disk-full', 'The disk of a standby is full', fillLogDisk, { texts: ['Make room'] }),
+    // Replace the single step, so that the primary also sends new WAL to the full disk.
     stage: [
       { on: 'follower', run: fillLogDisk },
       { on: 'leader', run: sqlScript('SELECT txid_current()', 'SELECT pg_switch_wal()') },
@@ -176,7 +179,7 @@ const standbyTroubles: readonly Trouble[] = [
     mend: [{ on: 'follower', run: freeSmallDisk }],
   },
   {
-    ...onStandby(
+    ...troubleOnStandby(
       'receiver-hangs',
       'The receiver of a standby hangs',
       asPostgresScript('pkill -STOP -f "walreceive[r]"'),
@@ -187,7 +190,7 @@ const standbyTroubles: readonly Trouble[] = [
     mend: [{ on: 'follower', run: asPostgresScript('pkill -CONT -f "walreceive[r]"') }],
     leavesNoTrace: true,
   },
-  onStandby(
+  troubleOnStandby(
     'successor-read-only',
     'A standby would be read-only as the primary',
     alterSystemScript('default_transaction_read_only = on'),
@@ -196,12 +199,12 @@ const standbyTroubles: readonly Trouble[] = [
       texts: ['default_transaction_read_only'],
     },
   ),
-  onStandby('no-source', 'A standby follows nobody', alterSystemScript("primary_conninfo = ''"), {
+  troubleOnStandby('no-source', 'A standby follows nobody', alterSystemScript("primary_conninfo = ''"), {
     code: 'replica/not-in-sync',
     texts: ['rejoin'],
   }),
   {
-    ...onStandby(
+    ...troubleOnStandby(
       'slot-missing',
       'A standby asks for a slot that does not exist',
       alterSystemScript("primary_slot_name = 'missing'"),
@@ -216,7 +219,7 @@ const standbyTroubles: readonly Trouble[] = [
     },
   },
   {
-    ...onStandby('replay-paused', 'Replay is paused on a standby', sqlScript('SELECT pg_wal_replay_pause()'), {
+    ...troubleOnStandby('replay-paused', 'Replay is paused on a standby', sqlScript('SELECT pg_wal_replay_pause()'), {
       texts: ['pg_wal_replay_resume'],
     }),
     challenge: {
@@ -251,29 +254,34 @@ const standbyTroubles: readonly Trouble[] = [
     says: { about: 'followers', texts: ['max_connections'] },
   },
   {
-    ...onStandby('second-primary', 'A standby was promoted beside the primary', sqlScript('SELECT pg_promote()'), {
-      code: 'database/split',
-    }),
+    ...troubleOnStandby(
+      'second-primary',
+      'A standby was promoted beside the primary',
+      sqlScript('SELECT pg_promote()'),
+      {
+        code: 'database/split',
+      },
+    ),
     expect: 'split',
+    // The repair discards writes.
     loses: true,
   },
 ];
 
 /**
- * Returns all troubles of the PostgreSQL recipe: the faults that `quorate recipe test` injects, each with the warning
- * that Quorate must show. The client gets all addresses, and libpq finds the primary among them.
- * @param role the name of the clients' role and database
+ * Returns all troubles of the PostgreSQL recipe. Its client gets all addresses, and libpq finds the primary among them.
+ * @param clientRole the name of the clients' role, and of their database
  */
-export const buildPostgresTroubles = (role: string): RecipeTroubles => ({
+export const buildPostgresTroubles = (clientRole: string): RecipeTroubles => ({
   client: psqlClient(
-    role,
-    `export PGHOST=\${addresses// /,} PGUSER=${role} PGDATABASE=${role} PGTARGETSESSIONATTRS=primary PGLOADBALANCEHOSTS=random`,
+    clientRole,
+    `export PGHOST=\${addresses// /,} PGUSER=${clientRole} PGDATABASE=${clientRole} PGTARGETSESSIONATTRS=primary PGLOADBALANCEHOSTS=random`,
   ),
   troubles: [
     ...nodeTroubles({ leader: 'primary' }),
-    ...postgresPrimaryTroubles(role),
+    ...postgresPrimaryTroubles(clientRole),
     {
-      ...onPrimary(
+      ...blockingTroubleOnPrimary(
         'listens-locally',
         'The primary only listens on localhost',
         `${alterSystemScript("listen_addresses = 'localhost'")} && ${restartServerScript}`,

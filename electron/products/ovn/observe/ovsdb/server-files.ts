@@ -17,8 +17,8 @@ export class ServerFiles {
   #hasDatabase: boolean | null = null;
   #isUnstarted = false;
   #error: LoggedError | null = null;
-  #readAt: Millis | null = null;
-  #reading = false;
+  #lastReadAt: Millis | null = null;
+  #isReading = false;
 
   constructor(
     private readonly sockets: NodeSockets,
@@ -28,7 +28,10 @@ export class ServerFiles {
     private readonly onChange: () => void,
   ) {}
 
-  /** Whether there is a database file that a server has used. Null while that is unknown. */
+  /**
+   * Whether there is a database file that a server has used. A file on a node whose server was never started does not
+   * count. Null while that is unknown.
+   */
   get hasDatabase(): boolean | null {
     return this.#hasDatabase;
   }
@@ -44,37 +47,39 @@ export class ServerFiles {
   }
 
   get reading(): boolean {
-    return this.#reading;
+    return this.#isReading;
   }
 
   /** Whether the files have been read, or there is nothing to read. */
   get settled(): boolean {
-    return this.#readAt !== null || (this.database.file === undefined && this.database.log === undefined);
+    return this.#lastReadAt !== null || (this.database.file === undefined && this.database.log === undefined);
   }
 
   /** Starts reading the files, unless that was done a moment ago. */
   refresh(): void {
-    if (this.#reading || this.now() - (this.#readAt ?? Number.NEGATIVE_INFINITY) < minReadIntervalMs) return;
-    this.#reading = true;
+    if (this.#isReading) return;
+    const msSinceLastRead = this.now() - (this.#lastReadAt ?? Number.NEGATIVE_INFINITY);
+    if (msSinceLastRead < minReadIntervalMs) return;
+    this.#isReading = true;
     void this.#read();
   }
 
-  /**
-   * Reads the log, the database file, and the marker file that exists until the server's first start. Each is null if
-   * it does not exist. While the marker exists, no server has used the database file.
-   */
+  /** Reads the log, the database file, and the marker file that exists until the server's first start. */
   async #read(): Promise<void> {
     const { file, log, unstartedMarkerPath } = this.database;
-    const [lines, contents, unstartedMarker] = await Promise.all([
+    // Null if the path is not configured, or the file does not exist.
+    const readTail = (path: string | undefined) => (path === undefined ? null : readNodeFileTail(this.sockets, path));
+    const [logLines, databaseTail, unstartedMarker] = await Promise.all([
       log === undefined ? null : readLastLogLines(this.sockets, this.node, ovsLogFile(log)),
-      ...[file, unstartedMarkerPath].map((path) => (path === undefined ? null : readNodeFileTail(this.sockets, path))),
+      readTail(file),
+      readTail(unstartedMarkerPath),
     ]);
-    this.#reading = false;
-    this.#readAt = this.now();
+    this.#isReading = false;
+    this.#lastReadAt = this.now();
     const previousResults = JSON.stringify([this.#hasDatabase, this.#isUnstarted, this.#error]);
-    this.#hasDatabase = file === undefined ? null : contents !== null && unstartedMarker === null;
     this.#isUnstarted = unstartedMarker !== null;
-    this.#error = lines == null ? null : findOvsdbLogError(lines);
+    this.#hasDatabase = file === undefined ? null : databaseTail !== null && !this.#isUnstarted;
+    this.#error = logLines === null ? null : findOvsdbLogError(logLines);
     if (previousResults !== JSON.stringify([this.#hasDatabase, this.#isUnstarted, this.#error])) this.onChange();
   }
 }

@@ -8,8 +8,8 @@ import type { ObservedOvnDatabase } from '../ovsdb/database-server.ts';
 import { OvsdbConnection } from '../ovsdb/ovsdb-connection.ts';
 
 /**
- * A summary of an OVSDB row, by which it is compared between two replicas. Replication preserves the UUIDs
- * (replication.c), so they identify a row in both.
+ * What is compared of an OVSDB row between two replicas. Replication preserves a row's UUID (replication.c), so the
+ * UUID identifies the row in both.
  */
 export interface OvsdbRowDigest {
   readonly table: string;
@@ -19,19 +19,19 @@ export interface OvsdbRowDigest {
   readonly digest: string;
 }
 
-/** The summaries of all rows of a replica, by UUID. */
+/** The digests of all rows of a replica, by UUID. */
 export type OvsdbRowDigests = ReadonlyMap<string, OvsdbRowDigest>;
 
 const requestTimeoutMs = 10_000;
 
 /**
- * Maintains the hashes of all rows of one database on one node, so that a backup can be compared with its source. A
- * `monitor` (RFC 7047) keeps them up to date: it transfers the contents once, and then every row that changes.
+ * Maintains the digests of all rows of one database on one node, so that a backup can be compared with its source. An
+ * OVSDB `monitor` (RFC 7047) transfers the contents once, and then every row that changes.
  */
 export class SyncRows {
   readonly #connection: OvsdbConnection;
   #rows = new Map<string, OvsdbRowDigest>();
-  #loaded = false;
+  #isLoaded = false;
 
   constructor(
     private readonly options: {
@@ -56,7 +56,7 @@ export class SyncRows {
 
   /** The rows, or null while the contents are unknown. */
   get rows(): OvsdbRowDigests | null {
-    return this.#loaded && this.#connection.answers ? this.#rows : null;
+    return this.#isLoaded && this.#connection.answers ? this.#rows : null;
   }
 
   close(): void {
@@ -66,20 +66,20 @@ export class SyncRows {
   /** Loads all rows in a new session. Updates that arrive before the initial contents are applied after them. */
   async #monitor(session: JsonRpcSession): Promise<void> {
     const { name } = this.options.database;
-    this.#loaded = false;
+    this.#isLoaded = false;
     const queuedUpdates: Json[] = [];
     session.onNotify((method, params) => {
       if (method !== 'update' || !Array.isArray(params)) return;
       const updates = (params as readonly Json[])[1] ?? {};
-      if (!this.#loaded) queuedUpdates.push(updates);
-      else this.#apply(updates);
+      if (!this.#isLoaded) queuedUpdates.push(updates);
+      else this.#applyUpdates(updates);
     });
     try {
       const schema = await session.call('get_schema', [name], requestTimeoutMs);
       const contents = await session.call('monitor', [name, 'rows', buildFullMonitorRequest(schema)], requestTimeoutMs);
       this.#rows = new Map();
-      this.#loaded = true;
-      for (const updates of [contents, ...queuedUpdates]) this.#apply(updates);
+      this.#isLoaded = true;
+      for (const updates of [contents, ...queuedUpdates]) this.#applyUpdates(updates);
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
       session.close();
@@ -87,11 +87,11 @@ export class SyncRows {
   }
 
   /** Applies updates of the form `{ TABLE: { UUID: { new: ROW } } }`. An entry without `new` is a deleted row. */
-  #apply(updates: Json): void {
+  #applyUpdates(updates: Json): void {
     for (const [table, rows] of Object.entries(updates as Record<string, Record<string, { new?: OvsdbRow }>>))
       for (const [uuid, { new: row }] of Object.entries(rows)) {
         if (row === undefined) this.#rows.delete(uuid);
-        else this.#rows.set(uuid, { table, name: getRowName(row), digest: digest(row) });
+        else this.#rows.set(uuid, { table, name: getRowName(row), digest: hashRow(row) });
       }
     this.options.onChange();
   }
@@ -113,7 +113,7 @@ export function buildFullMonitorRequest(schema: Json): Record<string, { readonly
   );
 }
 
-function digest(row: OvsdbRow): string {
+function hashRow(row: OvsdbRow): string {
   const columns = Object.entries(row).toSorted(([a], [b]) => (a < b ? -1 : 1));
   return createHash('sha1').update(JSON.stringify(columns)).digest('base64');
 }
