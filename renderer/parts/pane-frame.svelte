@@ -8,19 +8,19 @@
     /** The pane's `data-region`, by which F6 moves the focus to it. */
     region: string;
     /** The small line above the title, e.g. the current step. */
-    place: string;
+    overline: string;
     title: string;
-    /** The operation in progress, shown with a spinner above the footer, or null. */
-    work: string | null;
+    /** Describes the operation in progress, or is null. It is shown with a spinner above the footer. */
+    busyText: string | null;
     /** Bound to the element that scrolls. */
     body?: HTMLElement | null;
-    /** Buttons beside `place`. */
-    tools?: Snippet;
+    /** Buttons beside `overline`. */
+    headerButtons?: Snippet;
     /** A progress indicator below the title. */
     progress?: Snippet;
-    /** Buttons beside `work`. */
-    workTools?: Snippet;
-    /** An error above the footer. It is only shown while `work` is null. */
+    /** Buttons beside `busyText`. */
+    busyButtons?: Snippet;
+    /** An error above the footer. It is only shown while `busyText` is null. */
     failure: Snippet | null;
     footer: Snippet;
     children: Snippet;
@@ -28,13 +28,13 @@
   let {
     name,
     region,
-    place,
+    overline,
     title,
-    work,
+    busyText,
     body = $bindable(null),
-    tools,
+    headerButtons,
     progress,
-    workTools,
+    busyButtons,
     failure,
     footer,
     children,
@@ -45,8 +45,8 @@
 <section class="pane" aria-label={name} data-region={region} tabindex="-1">
   <header>
     <div class="row">
-      <span class="grow dim t12 cut" title={place}>{place}</span>
-      {@render tools?.()}
+      <span class="grow dim t12 cut" title={overline}>{overline}</span>
+      {@render headerButtons?.()}
     </div>
     <h2 {title}>{title}</h2>
     {@render progress?.()}
@@ -55,11 +55,11 @@
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
   <div class="body" bind:this={body} tabindex="0" role="group" aria-label={title}>{@render children()}</div>
 
-  {#if work !== null}
+  {#if busyText !== null}
     <div class="work">
       <Mark kind="run" />
-      <p class="grow" role="status">{work}</p>
-      {@render workTools?.()}
+      <p class="grow" role="status">{busyText}</p>
+      {@render busyButtons?.()}
     </div>
   {:else if failure !== null}
     <div class="error">{@render failure()}</div>

@@ -12,29 +12,27 @@
   import { describeStepFailure, isDataReplacingRun } from './run-text.ts';
 
   /**
-   * The cause of a failed run and the choices that it leaves, shown below the failed step: retry, open a shell, keep
+   * The cause of a failed run and the choices that it leaves, shown below the failed step: retry, open a terminal, keep
    * the lab as it is, or undo.
    */
   interface Props {
     /** A failed run that is waiting for the user's decision. */
     run: RunView;
     /** The failed step. Undefined if the run failed before its first step, or while it was being undone. */
-    step: StepView | undefined;
-    /** Navigates to the lab and opens a shell on a node. */
-    onShell: (node: string) => void;
+    failedStep: StepView | undefined;
+    /** Navigates to the lab and opens a terminal on a node. */
+    onOpenTerminal: (node: string) => void;
   }
-  let { run, step, onShell }: Props = $props();
+  let { run, failedStep, onOpenTerminal }: Props = $props();
   const shell = getShell();
-  let busy = $state(false);
+  let isRetrying = $state(false);
 
-  const fix = $derived(step?.error?.fix ?? run.error?.fix);
-  /**
-   * Where the step failed: a node's name, or a label for the engine or for all nodes. With such a label, `failedNode`
-   * is undefined.
-   */
-  const failedOn = $derived(step?.commands.find(({ state }) => state === 'failed')?.on ?? step?.on);
+  const fix = $derived(failedStep?.error?.fix ?? run.error?.fix);
+  /** Where the step failed: a node's name, or a label for the engine or for all nodes. */
+  const failureLocation = $derived(failedStep?.commands.find(({ state }) => state === 'failed')?.on ?? failedStep?.on);
   const lab = $derived(shell.stores.lab(run.lab));
-  const failedNode = $derived(lab?.nodes.find(({ name }) => name === failedOn));
+  /** Undefined unless the step failed on a single node. */
+  const failedNode = $derived(lab?.nodes.find(({ name }) => name === failureLocation));
   const isNodeDown = $derived(failedNode?.state === 'stopped' || failedNode?.state === 'created');
 
   /** Retries the run. @param nodeToStart a stopped node that the step needs, which is started first */
@@ -44,15 +42,15 @@
       const consent = await new RemedyRunner(shell).check(run.lab, { do: 'start', nodes: [nodeToStart] });
       if (consent === 'no') return;
     }
-    busy = true;
+    isRetrying = true;
     if (nodeToStart !== undefined)
       await shell.attempt(shell.client.call('node.act', { lab: run.lab, node: nodeToStart, action: 'start' }));
-    const retried = await shell.attempt(shell.client.call('run.retry', { runId: run.id }));
-    if (retried !== undefined) {
-      shell.followRun(run.lab, retried.runId, run.kind);
-      if (shell.router.route.page === 'run') shell.router.replace({ page: 'run', runId: retried.runId });
+    const newRun = await shell.attempt(shell.client.call('run.retry', { runId: run.id }));
+    if (newRun !== undefined) {
+      shell.followRun(run.lab, newRun.runId, run.kind);
+      if (shell.router.route.page === 'run') shell.router.replace({ page: 'run', runId: newRun.runId });
     }
-    busy = false;
+    isRetrying = false;
   }
 
   async function keepLabAsItIs(): Promise<void> {
@@ -60,24 +58,25 @@
   }
 
   async function undo(): Promise<void> {
-    const agreed = await shell.questions.ask(buildUndoRunQuestion(run));
-    if (agreed) await shell.attempt(shell.client.call('run.undo', { runId: run.id }));
+    const isConfirmed = await shell.questions.ask(buildUndoRunQuestion(run));
+    if (isConfirmed) await shell.attempt(shell.client.call('run.undo', { runId: run.id }));
   }
 </script>
 
 <div class="ways-out">
   <p>
-    <b><RichText text={describeStepFailure(run, step)} /></b>
-    {#if fix}<RichText advice text={fix} />{/if}
+    <b><RichText text={describeStepFailure(run, failedStep)} /></b>
+    {#if fix}<RichText isAdvice text={fix} />{/if}
   </p>
   <div class="row">
     {#if failedNode !== undefined && isNodeDown}
-      {@const isRisky = lab !== undefined && findSecondPrimaryRisk(lab, 'start', [failedNode.name], []) !== null}
+      {@const isRisky =
+        lab !== undefined && findSecondPrimaryRisk(lab, 'start', [failedNode.name], /* recipe actions */ []) !== null}
       <Button
         small
         kind={isRisky ? 'plain' : 'primary'}
         icon={RotateCw}
-        {busy}
+        busy={isRetrying}
         onclick={() => void retry(failedNode.name)}
       >
         {words.run.startAndRetry(failedNode.name)}
@@ -87,13 +86,13 @@
       small
       kind={isNodeDown ? 'plain' : 'primary'}
       {...isNodeDown ? {} : { icon: RotateCw }}
-      {busy}
+      busy={isRetrying}
       onclick={() => void retry()}
     >
       {words.run.retry}
     </Button>
     {#if failedNode?.state === 'running'}
-      <Button small icon={SquareTerminal} onclick={() => onShell(failedNode.name)}>
+      <Button small icon={SquareTerminal} onclick={() => onOpenTerminal(failedNode.name)}>
         {words.run.shell(failedNode.name)}
       </Button>
     {/if}

@@ -33,6 +33,7 @@ export function findComebackRemedy(
   view: LabView | null,
 ): Extract<Remedy, { nodes: unknown }> | null {
   if (action.verb !== 'node' || !isReturnAction(action.action)) return null;
+  // An action without a node applies to all nodes.
   const nodes = action.node === null ? (view?.nodes.map(({ name }) => name) ?? []) : [action.node];
   return { do: action.action, nodes };
 }
@@ -44,25 +45,26 @@ export function findComebackRemedy(
 export function buildPromotionQuestion(
   view: LabView,
   action: LabAction,
-  promotes: PromotionBehaviour | undefined,
-  title: string,
+  promotionBehaviour: PromotionBehaviour | undefined,
+  actionTitle: string,
 ): ConfirmationQuestion | null {
-  if (action.verb !== 'do' || action.node == null || promotes === undefined) return null;
+  if (action.verb !== 'do' || action.node == null || promotionBehaviour === undefined) return null;
   const { node, settings } = action;
   const forecast = forecastPromotion(view.databases, {
     node,
-    promotes,
+    promotes: promotionBehaviour,
     settings,
     beyondPartition: listNodesBeyondCut(view, node),
   });
   if (forecast === null) return null;
-  const { lead, splitBrainWarning, effects } = forecast;
+  const { lead: summary, splitBrainWarning, effects } = forecast;
   return {
-    title: `${title}?`,
-    lead: [lead, ...(splitBrainWarning === null ? [] : [splitBrainWarning]), ...effects].join(' '),
+    title: `${actionTitle}?`,
+    lead: [summary, ...(splitBrainWarning === null ? [] : [splitBrainWarning]), ...effects].join(' '),
     cancelTitle: words.common.cancel,
+    // `risk` marks the confirmation as dangerous. It offers no safer alternative.
     ...(splitBrainWarning === null
-      ? { confirmTitle: title }
-      : { confirmTitle: words.ask.anyway(title), risk: { alternativeTitle: null } }),
+      ? { confirmTitle: actionTitle }
+      : { confirmTitle: words.ask.anyway(actionTitle), risk: { alternativeTitle: null } }),
   };
 }

@@ -8,32 +8,32 @@
   /** A list of walkthrough cards on Home. It starts the one that the user chooses. */
   interface Props {
     cards: readonly WalkthroughCard[];
-    form: CardForm;
+    variant: CardForm;
     /** All walkthroughs in order, from which the shipped ones get their numbers. */
     course?: readonly WalkthroughCard[];
     /** Runs `work`, and shows any error under the given title. */
-    attempt: (title: string, work: () => Promise<void>) => Promise<void>;
+    runReportingErrors: (title: string, work: () => Promise<void>) => Promise<void>;
   }
-  let { cards, form, course, attempt }: Props = $props();
+  let { cards, variant, course, runReportingErrors }: Props = $props();
   const shell = getShell();
   const tasks = new WalkthroughTasks(shell);
-  let starting = $state<string | null>(null);
+  let startingCardName = $state<string | null>(null);
 
   async function start(card: WalkthroughCard): Promise<void> {
-    starting = card.name;
-    await attempt(words.walkthrough.startName(card.title), () => tasks.start(card));
-    starting = null;
+    startingCardName = card.name;
+    await runReportingErrors(words.walkthrough.startName(card.title), () => tasks.start(card));
+    startingCardName = null;
   }
 </script>
 
 <ul>
   {#each cards as card (card.name)}
     <Card
-      {card}
-      {form}
-      number={course === undefined || card.group === undefined ? undefined : course.indexOf(card) + 1}
-      enabled={shell.canDeploy && starting === null}
-      busy={starting === card.name}
+      walkthrough={card}
+      {variant}
+      courseNumber={course === undefined || card.group === undefined ? undefined : course.indexOf(card) + 1}
+      canStart={shell.canDeploy && startingCardName === null}
+      isStarting={startingCardName === card.name}
       onStart={() => void start(card)}
     />
   {/each}

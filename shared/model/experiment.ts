@@ -37,10 +37,13 @@ export interface ExperimentCard {
  * The first fault of a schedule with the nodes that it would hit now, for a forecast. Later faults cannot be forecast,
  * because their effect depends on this one.
  */
-export type FirstFault = { readonly title: string } & (
-  | { readonly lost: readonly string[] }
-  | { readonly links: readonly LinkInput[]; readonly how: 'link' | 'partition' }
-);
+export type FirstFault = { readonly title: string } &
+  // A node fault, with the nodes that it takes down.
+  (
+    | { readonly lost: readonly string[] }
+    // A network fault, with the links that it affects.
+    | { readonly links: readonly LinkInput[]; readonly how: 'link' | 'partition' }
+  );
 
 /** What an experiment would do in a lab. */
 export interface ExperimentPreview extends ExperimentCard {
@@ -66,8 +69,8 @@ export interface ExperimentPreview extends ExperimentCard {
 export const writeResults = ['acknowledged', 'refused', 'unknown'] as const;
 export type WriteResult = (typeof writeResults)[number];
 
-// All times below are milliseconds since the clients began to write (`ExperimentView.at`). `node` is the node of a
-// client.
+// Unless a comment says otherwise, times below are milliseconds since the clients began to write, and durations are
+// milliseconds. A field `node` identifies a test client by the node on which it runs.
 
 const faultSpan = v.object({
   /**
@@ -78,18 +81,16 @@ const faultSpan = v.object({
   /** E.g. `Isolate node-1`. */
   title: v.string(),
   nodes: list(v.string()),
-  /**
-   * When the fault's first command was started (`from`), and when its last command returned (`inPlace`, null until
-   * then). The fault took effect in between.
-   */
+  /** When the fault's first command was started. */
   from: v.number(),
+  /** When its last command returned, or null until then. The fault took effect between `from` and this time. */
   inPlace: nullableNumber,
   /** When the fault was ended. Null while it is in effect. */
   to: nullableNumber,
 });
 export type FaultSpan = v.InferOutput<typeof faultSpan>;
 
-const counts = {
+const writeCountFields = {
   acknowledged: v.number(),
   refused: v.number(),
   unknown: v.number(),
@@ -104,7 +105,7 @@ const clientSummary = v.object({
   node: v.string(),
   /** The address that it uses, e.g. `tcp:172.28.31.11:6641`. */
   server: v.string(),
-  ...counts,
+  ...writeCountFields,
   /** The latency of its acknowledged writes, in ms. Null if there were none. */
   latency: v.nullable(v.object({ median: v.number(), p99: v.number(), max: v.number() })),
   /** The message of its last write that was not acknowledged. */
@@ -125,18 +126,33 @@ const clientSummary = v.object({
 });
 export type ClientSummary = v.InferOutput<typeof clientSummary>;
 
-/** One write in the plot. `ms` is its time, and `took` is its duration. */
+/** One write in the plot. */
 const writePoint = v.object({
   node: v.string(),
+  /** When the write began. */
   ms: v.number(),
+  /** Its duration. */
   took: v.number(),
   result: v.picklist([...writeResults, 'lost']),
 });
 export type WritePoint = v.InferOutput<typeof writePoint>;
 
-const span = { from: v.number(), to: v.number() };
+const spanFields = { from: v.number(), to: v.number() };
 
-/** `kept`: no acknowledged write was lost. `unknown`: none was acknowledged, or the final read failed. */
+const lostWriteGroup = v.object({
+  node: v.string(),
+  count: v.number(),
+  /** The numbers of the group's first and last write. */
+  first: v.number(),
+  last: v.number(),
+  // When those two writes were acknowledged.
+  ...spanFields,
+});
+
+/**
+ * Whether the acknowledged writes survived. `kept`: none was lost. `unknown`: none was acknowledged, or the final read
+ * failed.
+ */
 const verdict = v.picklist(['kept', 'lost', 'unknown']);
 export type ExperimentVerdict = v.InferOutput<typeof verdict>;
 
@@ -172,18 +188,15 @@ export const experimentView = v.object({
   complete: v.boolean(),
   faults: list(faultSpan),
   writes: v.object({
-    ...counts,
+    ...writeCountFields,
     /** How many of the unknown writes, and of the refused writes, exist at the end. Null while `lost` is null. */
     unknownPresent: nullableNumber,
     refusedPresent: nullableNumber,
   }),
-  /**
-   * The lost writes, in groups with no surviving write in between. `first` and `last` are the numbers of a group's
-   * first and last write. `from` and `to` are when those two were acknowledged.
-   */
-  lost: list(v.object({ node: v.string(), count: v.number(), first: v.number(), last: v.number(), ...span })),
+  /** The lost writes, in groups with no surviving write in between. */
+  lost: list(lostWriteGroup),
   /** The periods of more than a second in which no client made a write that was acknowledged and survived. */
-  gaps: list(v.object(span)),
+  gaps: list(v.object(spanFields)),
   clients: list(clientSummary),
   /** The nodes whose servers were read at the end. */
   readFrom: list(v.string()),
@@ -199,19 +212,20 @@ export const experimentView = v.object({
 });
 export type ExperimentView = v.InferOutput<typeof experimentView>;
 
+/** The numbers of consecutive writes, as `[first, last]`. */
+const writeNumberRange = v.pipe(v.strictTuple([v.number(), v.number()]), v.readonly());
+
 const clientHistory = v.object({
   node: v.string(),
   /** In the order of their numbers, which begin with 1. */
   writes: list(v.object({ n: v.number(), ms: v.number(), took: v.number(), result: v.picklist(writeResults) })),
-  /**
-   * The client's reads. `has` maps the node of each writing client to the numbers of that client's writes which the
-   * read returned, as ranges `[first, last]`. It is null if the read failed.
-   */
+  /** The client's reads. `ms` is when a read began, and `took` is its duration. */
   reads: list(
     v.object({
       ms: v.number(),
       took: v.number(),
-      has: v.nullable(v.record(v.string(), list(v.pipe(v.strictTuple([v.number(), v.number()]), v.readonly())))),
+      /** The writes that the read returned, by the node of the client that wrote them. Null if the read failed. */
+      has: v.nullable(v.record(v.string(), list(writeNumberRange))),
     }),
   ),
 });
@@ -228,12 +242,10 @@ export const storedExperiment = v.object({
   duration: v.number(),
   verdict,
   complete: v.boolean(),
-  ...counts,
+  ...writeCountFields,
   staleReads: nullableNumber,
   maxAge: nullableNumber,
-  /**
-   * The total length of the `gaps`, the periods without a surviving write. `longestGap` is the length of the longest.
-   */
+  /** The total length of the periods without a surviving write. */
   withoutWrites: v.number(),
   longestGap: v.number(),
   /** The median latency of the client with most acknowledged writes. */
@@ -246,8 +258,9 @@ export function toStoredExperiment(view: ExperimentView): StoredExperiment | nul
   const { id, lab, recipe, settings, name, title, seed, at, duration, verdict, complete, writes, clients } = view;
   if (at === null || verdict === null) return null;
   const { acknowledged, refused, unknown, lost } = writes;
-  const gaps = view.gaps.map(({ from, to }) => to - from);
-  const ages = clients.flatMap(({ maxAge }) => maxAge ?? []);
+  const gapLengths = view.gaps.map(({ from, to }) => to - from);
+  const [busiestClient] = clients.toSorted((a, b) => b.acknowledged - a.acknowledged);
+  const maxAges = clients.flatMap(({ maxAge }) => maxAge ?? []);
   return {
     id,
     lab,
@@ -265,9 +278,9 @@ export function toStoredExperiment(view: ExperimentView): StoredExperiment | nul
     unknown,
     lost,
     staleReads: lost === null ? null : clients.reduce((sum, { staleReads }) => sum + (staleReads ?? 0), 0),
-    maxAge: ages.length === 0 ? null : Math.max(...ages),
-    withoutWrites: gaps.reduce((sum, gap) => sum + gap, 0),
-    longestGap: Math.max(0, ...gaps),
-    latency: clients.toSorted((a, b) => b.acknowledged - a.acknowledged)[0]?.latency?.median ?? null,
+    maxAge: maxAges.length === 0 ? null : Math.max(...maxAges),
+    withoutWrites: gapLengths.reduce((sum, gap) => sum + gap, 0),
+    longestGap: Math.max(0, ...gapLengths),
+    latency: busiestClient?.latency?.median ?? null,
   };
 }

@@ -32,21 +32,23 @@ export type ExistingLab = Pick<LabRequest, 'settings' | 'on' | 'vm'>;
 
 /**
  * Determines which privileges the labs of a walkthrough are actually granted.
- * @param existing an existing lab that is used instead of the walkthrough's first lab. It can have more privileges than
- *   the walkthrough asks for, and containers instead of virtual machines
+ * @param existingLab is used instead of the walkthrough's first lab. It can have more privileges than the walkthrough
+ *   asks for, and containers instead of virtual machines
  */
 export function getWalkthroughRights(
   requestedLabs: readonly RequestedLab[],
-  existing: ExistingLab | null = null,
+  existingLab: ExistingLab | null = null,
 ): WalkthroughRights {
-  const overHost = new Set<string>();
+  const hostPrivileges = new Set<string>();
   const labs = requestedLabs.map(({ title, needs, privileges }, index) => {
-    const reusedLab = index === 0 ? existing : null;
+    const reusedLab = index === 0 ? existingLab : null;
     const isVirtual = reusedLab === null ? needs.on === 'vm' : usesVirtualMachines(reusedLab);
     const isSettingOn = (key: string) => [needs, reusedLab].some((lab) => lab?.settings?.[key] === true);
-    // Virtual machines need no privileges. A privilege's `with` names a setting that must be on for it to be granted.
-    const granted = privileges.filter((one) => !isVirtual && (one.with === undefined || isSettingOn(one.with)));
-    for (const one of granted) if (one.overHost === true) overHost.add(one.text);
+    // Virtual machines need no privileges.
+    const granted = privileges.filter(
+      ({ with: requiredSetting }) => !isVirtual && (requiredSetting === undefined || isSettingOn(requiredSetting)),
+    );
+    for (const privilege of granted) if (privilege.overHost === true) hostPrivileges.add(privilege.text);
     // A follow-up is described as `then ACTION NODE KEY=VALUE`.
     const descriptionParts = [
       title,
@@ -60,10 +62,10 @@ export function getWalkthroughRights(
     ];
     return {
       text: descriptionParts.join(', '),
-      privileges: granted.filter((one) => !one.overHost).map(({ text }) => text),
+      privileges: granted.filter((privilege) => !privilege.overHost).map(({ text }) => text),
     };
   });
-  return { labs, overHost: [...overHost] };
+  return { labs, overHost: [...hostPrivileges] };
 }
 
 const formatSettings = (settings: LabNeeds['settings'] = {}) =>

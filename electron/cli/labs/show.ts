@@ -16,14 +16,15 @@ const detailsHint = '`quorate recipes NAME` explains the settings and actions of
  * and action.
  * @throws LabError 'input/unknown'
  */
-export async function runRecipesCommand(cli: CliContext, name?: string): Promise<void> {
+export async function runRecipesCommand(cli: CliContext, nameOrPath?: string): Promise<void> {
   const cards = await cli.client.call('recipe.list', {});
-  if (name === undefined)
+  if (nameOrPath === undefined)
     return printResult(cli, 'recipes', cards, () => [...cards.flatMap(formatRecipeCard), '', detailsHint]);
-  const { info } = findRecipe(isPathArgument(name) ? resolve(name) : name, cli);
+  const { info } = findRecipe(isPathArgument(nameOrPath) ? resolve(nameOrPath) : nameOrPath, cli);
   const { kind } = info;
-  // A card is the description of a recipe. A folder that is given by its path has no card in the list, so one is made.
-  const matchingCards = isPathArgument(name)
+  // A `RecipeCard` is the description of a recipe. The list has none for a folder that is given by its path, so one is
+  // made.
+  const matchingCards = isPathArgument(nameOrPath)
     ? [{ ...info, image: 'unknown' as const }]
     : cards.filter((card) => card.kind === kind);
   for (const card of matchingCards)
@@ -32,8 +33,8 @@ export async function runRecipesCommand(cli: CliContext, name?: string): Promise
       ...formatRecipeCard({ ...card, parameters: [], actions: [] }),
       ...(card.parameters.length === 0
         ? []
-        : ['', `Settings (\`quorate deploy ${isPathArgument(name) ? name : kind}\`):`]),
-      ...card.parameters.flatMap((parameter) => [...formatParameters([parameter]), `      ${parameter.help}`]),
+        : ['', `Settings (\`quorate deploy ${isPathArgument(nameOrPath) ? nameOrPath : kind}\`):`]),
+      ...card.parameters.flatMap((parameter) => [...formatSettingLines([parameter]), `      ${parameter.help}`]),
       ...(card.actions.length === 0 ? [] : ['', 'Actions (`quorate do LAB ACTION`):']),
       ...card.actions.flatMap((action) => formatActionHelp(action).map((line) => `  ${line}`)),
     ]);
@@ -43,14 +44,14 @@ export async function runRecipesCommand(cli: CliContext, name?: string): Promise
 export async function runScriptCommand(cli: CliContext, target: string): Promise<void> {
   // An engine is needed even for a recipe, because the script contains the commands of the installed engine.
   await requireEngine(cli);
-  const review = isPathArgument(target) ? await reviewRecipeFolder(cli, target) : null;
+  const folderReview = isPathArgument(target) ? await reviewRecipeFolder(cli, target) : null;
   const recipeOrLab = [...cli.recipes.keys()].includes(target) ? { recipe: target } : { lab: target };
   const result = await cli.client.call(
     'lab.script',
-    review ? { recipe: review.name, recipeVersion: review.hash } : recipeOrLab,
+    folderReview ? { recipe: folderReview.name, recipeVersion: folderReview.hash } : recipeOrLab,
   );
-  if (review?.approved === false)
-    printNote(cli, `warning: You have not approved ${review.name}. Read the script before you run it.`);
+  if (folderReview?.approved === false)
+    printNote(cli, `warning: You have not approved ${folderReview.name}. Read the script before you run it.`);
   printResult(cli, 'script', result, () => [result.script.trimEnd()]);
 }
 
@@ -60,7 +61,7 @@ function formatRecipeCard(card: RecipeCard): string[] {
     `${card.kind}: ${card.title}, ${card.defaultNodes} nodes`,
     ...card.summary.split('\n').map((line) => `  ${line}`),
     ...formatRecipeVersion(card),
-    ...formatParameters(card.parameters),
+    ...formatSettingLines(card.parameters),
     ...(card.actions.length === 0
       ? []
       : [
@@ -76,8 +77,8 @@ function formatRecipeCard(card: RecipeCard): string[] {
  */
 function formatRecipeVersion({ version }: RecipeCard): string[] {
   if (version === undefined || version.origin === 'shipped') return [];
-  const from = version.folder === undefined ? '' : ` from ${version.folder}`;
-  return [`  Added by you${from}. Version ${shortHash(version.hash)} ${describeRecipeTestStatus(version)}.`];
+  const originText = version.folder === undefined ? '' : ` from ${version.folder}`;
+  return [`  Added by you${originText}. Version ${shortHash(version.hash)} ${describeRecipeTestStatus(version)}.`];
 }
 
 /** Formats an action with its usage, description and settings. */
@@ -85,20 +86,22 @@ export function formatActionHelp(action: ActionInfo): string[] {
   return [
     `${formatUsage(action)}  ${action.title}`,
     `    ${action.help}`,
-    ...formatParameters(action.parameters).map((line) => `  ${line}`),
+    ...formatSettingLines(action.parameters).map((line) => `  ${line}`),
     ...(action.loses === undefined ? [] : [`    Loses: ${action.loses}`]),
   ];
 }
 
 /** Returns the arguments that run an action after `quorate do LAB`. */
 function formatUsage(action: ActionInfo): string {
-  if (action.on !== 'node') return action.id;
+  const takesNode = action.on === 'node';
+  if (!takesNode) return action.id;
   // An action with `forAll` runs on all nodes if none is named.
-  return action.forAll === undefined ? `${action.id} NODE` : `${action.id} [NODE]`;
+  const isNodeRequired = action.forAll === undefined;
+  return isNodeRequired ? `${action.id} NODE` : `${action.id} [NODE]`;
 }
 
-/** Formats a line for each setting, in the form in which it is typed. */
-function formatParameters(parameters: readonly Parameter[]): string[] {
+/** Formats a line for each setting (`Parameter`), in the form in which it is typed. */
+function formatSettingLines(parameters: readonly Parameter[]): string[] {
   return parameters.map((parameter) => {
     // A title that only repeats the key is replaced by the first sentence of the help.
     const description = parameter.title === parameter.key ? parameter.help.split(/(?<=\.) /)[0] : parameter.title;

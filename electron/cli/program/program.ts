@@ -36,13 +36,18 @@ export function createProgram(runner: CommandRunner, version: string): Command {
 }
 
 /**
- * Lists a command and all its subcommands, in the order of the help. `words` is the path that is typed after `quorate`,
+ * Lists a command and all its subcommands, in the order of the help. `commandPath` is what is typed after `quorate`,
  * e.g. `member add`.
  */
-export function listCommandTree(command: Command, words = ''): { readonly command: Command; readonly words: string }[] {
+export function listCommandTree(
+  command: Command,
+  commandPath = '',
+): { readonly command: Command; readonly words: string }[] {
   return [
-    { command, words },
-    ...command.commands.flatMap((subcommand) => listCommandTree(subcommand, `${words} ${subcommand.name()}`.trim())),
+    { command, words: commandPath },
+    ...command.commands.flatMap((subcommand) =>
+      listCommandTree(subcommand, `${commandPath} ${subcommand.name()}`.trim()),
+    ),
   ];
 }
 

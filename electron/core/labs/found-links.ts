@@ -3,7 +3,10 @@ import type { FoundResources, FoundNode } from '../../engines/found-resources.ts
 import { getAuxiliaryRole, labelKeys } from '../../engines/labels.ts';
 import { listDetachedAddresses, getLabelledAddresses } from '../../engines/nodes/addresses.ts';
 
-/** Builds the index of a lab's link faults from the engine's listing. @param entryRole see `RecipeInfo.entryRole` */
+/**
+ * Builds the index of a lab's link faults from the engine's listing.
+ * @param entryRole the role of the node through which all clients connect, e.g. `balancer`
+ */
 export function buildKnownLinks(
   { nodes, networks }: Pick<FoundResources, 'nodes' | 'networks'>,
   entryRole?: string,
@@ -29,10 +32,10 @@ const maxTimeoutFactor = 10;
 
 /**
  * Returns the factor by which timeouts are multiplied for these link faults.
- * @param weight see `CanarySpec.linkWeight`
+ * @param delayWeight multiplies the link delay, for a database whose writes need many round trips
  */
-export const getLinkTimeoutFactor = ({ slowestMs }: KnownLinks, weight = 1): number =>
-  Math.min(maxTimeoutFactor, 1 + Math.round((weight * slowestMs) / delayPerFactorMs));
+export const getLinkTimeoutFactor = ({ slowestMs }: KnownLinks, delayWeight = 1): number =>
+  Math.min(maxTimeoutFactor, 1 + Math.round((delayWeight * slowestMs) / delayPerFactorMs));
 
 /** Raises the nodes' timeout factor while links are slow, so that a late response is not mistaken for none. */
 export function withTimeoutFactor(nodes: readonly FoundNode[], links: KnownLinks): readonly FoundNode[] {

@@ -14,9 +14,12 @@ import { SnapshotMask, type SnapshotInProgress } from './snapshot-mask.ts';
 import { StartRoles } from './start-roles.ts';
 import { UsagePoll } from './usage-poll.ts';
 
-/** Reads what this process and others have recorded about a lab. Views leave out each part that is not given. */
+/**
+ * Reads what this process and others have recorded about a lab. Each function is optional, and views omit its data if
+ * it is missing.
+ */
 export interface LabRecords {
-  /** Returns the warning about a trial or another change of the lab that has not ended. */
+  /** Returns the warning about an *open run*: a trial or another change of the lab that has not ended. */
   readonly openRun?: (lab: string) => Promise<Warning | null>;
   /** Returns the snapshot that is being taken of the lab. */
   readonly beingTaken?: (lab: string) => Promise<SnapshotInProgress | null>;
@@ -45,7 +48,9 @@ export class LabObservers {
   readonly failedRepairs: FailedRepairs | null;
   /** The poll of processor and memory usage. It is null until a watcher needs it. */
   usage: UsagePoll | null = null;
-  /** The poll for changes by other processes. It is null during a run, which checks for them itself. */
+  /**
+   * The poll for open runs of other processes. It is null during a run of this backend, which checks for them itself.
+   */
   openRuns: OpenRunWatch | null = null;
 
   constructor(
@@ -87,16 +92,16 @@ export class LabObservers {
   }
 
   /**
-   * Restarts the poll for trials and changes by other processes. If `runId` is set, this backend has a run of its own,
-   * and the poll is stopped instead.
-   * @param assumed pass null if the lab is known to have no such change, so that views need not wait for the initial
-   *   poll. If omitted, they wait
+   * Restarts the poll for open runs of other processes, or stops it while this backend has a run of its own.
+   * @param initialWarning pass null if the lab is known to have no open run. If it is omitted, views wait for the
+   *   initial poll
    */
-  followOpenRuns(runId: string | null, assumed?: null): void {
+  followOpenRuns(ownRunId: string | null, initialWarning?: null): void {
     const { lab, records } = this.dependencies;
-    const openRun = records.openRun?.bind(null, lab);
+    const readWarning = records.openRun?.bind(null, lab);
+    const shouldPoll = readWarning !== undefined && ownRunId === null;
     this.openRuns?.close();
-    this.openRuns = openRun !== undefined && runId === null ? new OpenRunWatch(openRun, this.onChange, assumed) : null;
+    this.openRuns = shouldPoll ? new OpenRunWatch(readWarning, this.onChange, initialWarning) : null;
     this.openRuns?.poll();
   }
 

@@ -10,7 +10,7 @@ export type ProductView = Omit<Observations, 'services' | 'answers' | 'warnings'
 
 /** A product that is observed by polling each node with one query. */
 export interface PolledProduct<Report> extends NodePoll<Report> {
-  /** Name of the daemon that is polled. It is shown on each node that responds. */
+  /** The name of the daemon that is polled. It is listed as a service of each node that responds. */
   readonly service: string;
   /** Derives the observations from the latest poll of each node. */
   view(nodes: readonly NodePollResult<Report>[], lab: ObservedLab): ProductView;
@@ -25,15 +25,15 @@ export interface PolledProduct<Report> extends NodePoll<Report> {
 export function observeNodes<Report>(product: PolledProduct<Report>): (context: ObserveContext) => Observer {
   const { service } = product;
   return observeWith((lab) => {
-    const getNodes = pollNodes(lab, product);
+    const getPollResults = pollNodes(lab, product);
     return {
       current: (hasPersisted) => {
-        const nodes = getNodes();
-        const view = product.view(nodes, lab);
+        const pollResults = getPollResults();
+        const view = product.view(pollResults, lab);
         return {
           ...view,
-          services: new Map(nodes.map(({ name, answers }) => [name, answers ? [service] : []])),
-          answers: new Map(nodes.map((node) => [node.name, toObserved(service, node)])),
+          services: new Map(pollResults.map(({ name, answers }) => [name, answers ? [service] : []])),
+          answers: new Map(pollResults.map((node) => [node.name, toObserved(service, node)])),
           warnings: product.warnings?.(view, hasPersisted, lab) ?? [],
         };
       },

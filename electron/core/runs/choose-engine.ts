@@ -6,12 +6,11 @@ import type { EngineAbility, UnsupportedFeature } from '../../engines/specs.ts';
 import { isContainerEngine } from '../../engines/traits.ts';
 import type { Step } from '../steps/step.ts';
 
-/** The facts about a lab that is yet to be deployed which decide whether an engine can run it. */
+/** What decides whether an engine can run a lab that is yet to be deployed. */
 export interface PlannedLab {
   readonly request: LabRequest;
   /** Whether the deploy joins the nodes into a cluster, in which case they must be able to reach each other. */
   readonly formsCluster: boolean;
-  /** Returns the steps of the lab's deploy. */
   plan(): Promise<readonly Step[]>;
 }
 
@@ -23,14 +22,17 @@ export interface PlannedLab {
  *   fail; 'input/*' | 'engine/*'
  */
 export async function chooseEngine(engines: Engines, lab: PlannedLab): Promise<Engine> {
-  const { on, vm } = lab.request;
-  const engine = await engines.getByTarget(on);
-  if (vm) await engine.nodes.checkMachines?.();
+  const { on: requestedTarget, vm: wantsVirtualMachines } = lab.request;
+  const engine = await engines.getByTarget(requestedTarget);
+  if (wantsVirtualMachines) await engine.nodes.checkMachines?.();
   const obstacle = await findCurrentObstacle(engines, engine, lab);
   if (obstacle === undefined) return engine;
-  // Only the default engine may be substituted. `dockerFix` says how to make Docker usable, if that is possible.
-  const { others, dockerFix } = on === undefined ? await engines.alternatives() : { others: [], dockerFix: null };
-  for (const other of others) if ((await findCurrentObstacle(engines, other, lab)) === undefined) return other;
+  // Only the default engine may be substituted. `dockerFix` says how to make Docker usable, or is null if that is not
+  // possible.
+  const { others: otherEngines, dockerFix } =
+    requestedTarget === undefined ? await engines.alternatives() : { others: [], dockerFix: null };
+  for (const otherEngine of otherEngines)
+    if ((await findCurrentObstacle(engines, otherEngine, lab)) === undefined) return otherEngine;
   const refusal = createUnsupportedError(obstacle);
   if (dockerFix === null) throw refusal;
   const fix =
@@ -65,10 +67,10 @@ async function findObstacle(
   engine: Engine,
   lab: PlannedLab,
 ): Promise<UnsupportedFeature | undefined> {
-  // Engines that do not run containers get their images from the container engine, so that one must be able to
+  // Engines that do not run containers get their images from the default container engine, so that one must be able to
   // download.
-  const builder = isContainerEngine(engine.traits) ? engine : await engines.getByTarget();
-  const downloadObstacle = findDownloadObstacle(builder);
+  const imageBuilder = isContainerEngine(engine.traits) ? engine : await engines.getByTarget();
+  const downloadObstacle = findDownloadObstacle(imageBuilder);
   const supportsEverything = downloadObstacle === undefined && (engine.traits.unsupportedFeatures ?? []).length === 0;
   if (supportsEverything) return undefined;
   const steps = await lab.plan();
@@ -76,7 +78,7 @@ async function findObstacle(
   if (obstacle !== undefined || downloadObstacle === undefined) return obstacle;
   // Being unable to download matters only if an image still has to be built.
   for (const step of steps)
-    if (step.kind === 'image' && !(await builder.images.has(step.tag)) && !(await engine.images.has(step.tag)))
+    if (step.kind === 'image' && !(await imageBuilder.images.has(step.tag)) && !(await engine.images.has(step.tag)))
       return downloadObstacle;
   return undefined;
 }
@@ -85,22 +87,23 @@ async function findObstacle(
  * Returns the reason why the engine that builds images cannot download, if any. An unreachable engine is not an
  * obstacle, because a lab whose image already exists can run without it.
  */
-function findDownloadObstacle(builder: Engine): UnsupportedFeature | undefined {
+function findDownloadObstacle(imageBuilder: Engine): UnsupportedFeature | undefined {
   try {
-    return findUnsupportedFeature(builder, ['downloads']);
+    return findUnsupportedFeature(imageBuilder, ['downloads']);
   } catch (error) {
     if (error instanceof LabError && error.code.startsWith('engine/')) return undefined;
     throw error;
   }
 }
 
-/** Lists the engine capabilities that these steps require, apart from building images. */
+/** Lists the abilities that an engine needs for these steps, apart from building images. */
 function listRequiredAbilities(steps: readonly Step[], formsCluster: boolean): readonly EngineAbility[] {
   const nodes = steps.flatMap((step) => (step.kind === 'nodes' ? step.nodes : []));
   const networks = steps.flatMap((step) => (step.kind === 'networks' ? step.networks : []));
   // The networks over which two or more nodes of a cluster must reach each other.
   const sharedNetworks = networks.filter(
-    ({ name }) => formsCluster && nodes.filter((node) => node.networks.some((one) => one.name === name)).length > 1,
+    ({ name }) =>
+      formsCluster && nodes.filter((node) => node.networks.some((network) => network.name === name)).length > 1,
   );
   return [
     'networks',

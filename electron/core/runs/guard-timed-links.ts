@@ -6,13 +6,10 @@ import { takeProcessLock } from '../../lib/state/process-lock.mjs';
 import { guardLinks } from './guard-links.ts';
 import type { GuardDeps } from './guard-direct-change.ts';
 
-/**
- * The timing of the checks.
- * - `lead`: how long before an expiry the checks start. This must be enough for a check even if a node hangs.
- * - `near`: the polling interval within that time.
- * - `far`: the polling interval before that time.
- */
-const timingMs = { lead: 20_000, near: 500, far: 2000 } as const;
+/** How long before an expiry the checks start. This must be enough for a check even if a node hangs. */
+const checkWindowMs = 20_000;
+const pollIntervalInWindowMs = 500;
+const idlePollIntervalMs = 2000;
 
 /** The guard and the sleep function that `guardTimedLinks` uses. Tests pass their own. */
 const defaultTools = {
@@ -41,11 +38,12 @@ export async function guardTimedLinks(
   signal: AbortSignal,
   { guard, sleep } = defaultTools,
 ): Promise<void> {
-  // If another process holds the lock for two polling intervals, that process has seen the new faults too, and will
-  // guard them.
-  const release = await takeProcessLock(`timed links of ${lab}`, 2 * timingMs.far);
-  if (release === null) return;
-  const latestPossibleExpiryAt = Date.now() + linkLimits.seconds * 1000;
+  // If another process holds the lock for two idle polling intervals, that process has seen the new faults too, and
+  // will guard them.
+  const releaseLock = await takeProcessLock(`timed links of ${lab}`, 2 * idlePollIntervalMs);
+  if (releaseLock === null) return;
+  const maxFaultDurationMs = linkLimits.seconds * 1000;
+  const latestPossibleExpiryAt = Date.now() + maxFaultDurationMs;
   let lastExpiryAt: number | undefined;
   let deps: GuardDeps | undefined;
   try {
@@ -55,9 +53,9 @@ export async function guardTimedLinks(
         const expiries = await listExpiries(deps, lab);
         if (expiries.length === 0) return;
         lastExpiryAt = Math.max(lastExpiryAt ?? 0, ...expiries);
-        const isNear = Math.min(...expiries) - Date.now() < timingMs.lead;
-        if (isNear && (await wouldExpiryLoseData(guard, deps, lab))) await makePermanent();
-        else await sleep(isNear ? timingMs.near : timingMs.far, signal);
+        const isExpiryNear = Math.min(...expiries) - Date.now() < checkWindowMs;
+        if (isExpiryNear && (await wouldExpiryLoseData(guard, deps, lab))) await makePermanent();
+        else await sleep(isExpiryNear ? pollIntervalInWindowMs : idlePollIntervalMs, signal);
       } catch (error) {
         // An engine failure can also appear as a failed command or a timeout, so retry every error except an unknown
         // lab.
@@ -65,11 +63,11 @@ export async function guardTimedLinks(
         const haveAllFaultsExpired = Date.now() > (lastExpiryAt ?? latestPossibleExpiryAt);
         if (isLabUnknown || haveAllFaultsExpired) throw error;
         deps = undefined;
-        await sleep(timingMs.near, signal);
+        await sleep(pollIntervalInWindowMs, signal);
       }
     }
   } finally {
-    release();
+    releaseLock();
   }
 }
 
@@ -79,10 +77,12 @@ export async function guardTimedLinks(
  */
 async function listExpiries({ labs }: GuardDeps, lab: string): Promise<readonly number[]> {
   const found = await labs.find(lab);
-  const expiries = listFoundLinks(found).flatMap(({ until = 0 }) => (until > Date.now() ? until : []));
-  const unreachable = found.nodes.find(({ state }) => state === 'unreachable');
-  if (expiries.length === 0 && unreachable !== undefined)
-    throw new LabError('engine/unreachable', `The engine does not report the faults of ${unreachable.node}.`);
+  const expiries = listFoundLinks(found).flatMap(({ until }) =>
+    until !== undefined && until > Date.now() ? until : [],
+  );
+  const unreachableNode = found.nodes.find(({ state }) => state === 'unreachable');
+  if (expiries.length === 0 && unreachableNode !== undefined)
+    throw new LabError('engine/unreachable', `The engine does not report the faults of ${unreachableNode.node}.`);
   return expiries;
 }
 

@@ -1,7 +1,9 @@
 import type { HostConfig } from 'dockerode';
 import type { NodeCapability, NodeSpec } from '../specs.ts';
 
-/** The container settings that grant one `NodeCapability`. */
+/**
+ * The container settings that grant one *need* (`NodeCapability`), which is Quorate's name for a permission of a node.
+ */
 interface Grant {
   readonly capabilities: readonly string[];
   readonly device?: string;
@@ -15,15 +17,14 @@ interface Grant {
    * AppArmor.
    */
   readonly disablesAppArmor?: true;
-  /** Runs without a seccomp filter. */
   readonly withoutFilter?: true;
   /** The size of /dev/shm. The engines' default is 64 MiB. */
   readonly sharedMemoryMiB?: number;
 }
 
 /**
- * Maps each capability of a node to Linux capabilities, devices and security options. `resources/images/lxd/README.md`
- * lists what fails without each of them, and with which error.
+ * Maps each need to Linux capabilities, devices and security options. `resources/images/lxd/README.md` lists what fails
+ * without each of them, and with which error.
  */
 const grants: Readonly<Record<NodeCapability, Grant>> = {
   'net-admin': { capabilities: ['NET_ADMIN'] },
@@ -63,24 +64,25 @@ const hostSysctlFolders = ['abi', 'crypto', 'debug', 'dev', 'fs', 'kernel', 'sun
 );
 
 /**
- * Builds the part of a container's `HostConfig` that grants what a node needs. A need (`NodeCapability`) is Quorate's
- * name for a permission, which `grants` translates into container settings. Everything else is dropped.
- * The engines differ in how they protect /proc. Docker takes `ReadonlyPaths`. Podman 4.3 ignores that field and cannot
- * make only a part of /proc/sys read-only, so there the host's folders are masked instead.
+ * Builds the part of a container's `HostConfig` that grants what a node needs, and drops everything else. The engines
+ * differ in how they protect /proc. Docker takes `ReadonlyPaths`. Podman 4.3 ignores that field and cannot make only a
+ * part of /proc/sys read-only, so there the host's folders are masked instead.
  */
-export function buildCapabilityConfig(needs: readonly NodeCapability[], kind: 'docker' | 'podman'): HostConfig {
+export function buildCapabilityConfig(needs: readonly NodeCapability[], engineKind: 'docker' | 'podman'): HostConfig {
   const { capabilities, devices, rules, proc, unconfined, withoutFilter, sharedMemoryMiB } = mergeGrants(needs);
-  const security = ['no-new-privileges', ...unconfined];
+  const securityOptions = ['no-new-privileges', ...unconfined];
   return {
     CapDrop: ['ALL'],
     CapAdd: capabilities,
     Devices: devices.map((path) => ({ PathOnHost: path, PathInContainer: path, CgroupPermissions: 'rwm' })),
     ...(rules.length === 0 ? {} : { DeviceCgroupRules: rules }),
-    SecurityOpt: kind === 'podman' ? [...security, ...buildPodmanMaskOptions(proc)] : security,
-    ...(kind === 'docker' && proc === 'network' ? { ReadonlyPaths: [...protectedPaths, ...hostSysctlFolders] } : {}),
-    ...(kind === 'docker' && proc === 'all' ? { ReadonlyPaths: [], MaskedPaths: [] } : {}),
-    // A private cgroup namespace nests the cgroups of containers in the node below the node's own. Without it, LXD
-    // finds no cgroup v1 controllers.
+    SecurityOpt: engineKind === 'podman' ? [...securityOptions, ...buildPodmanMaskOptions(proc)] : securityOptions,
+    ...(engineKind === 'docker' && proc === 'network'
+      ? { ReadonlyPaths: [...protectedPaths, ...hostSysctlFolders] }
+      : {}),
+    ...(engineKind === 'docker' && proc === 'all' ? { ReadonlyPaths: [], MaskedPaths: [] } : {}),
+    // A node without seccomp is one that runs containers. A private cgroup namespace nests their cgroups below the
+    // node's own. Without it, LXD finds no cgroup v1 controllers.
     ...(withoutFilter ? { CgroupnsMode: 'private' } : {}),
     ...(sharedMemoryMiB === 0 ? {} : { ShmSize: sharedMemoryMiB * 1024 * 1024 }),
   };
@@ -95,13 +97,13 @@ export function buildCapabilityArgs(needs: readonly NodeCapability[], cli: strin
   const { capabilities, devices, rules, proc, unconfined, withoutFilter, sharedMemoryMiB } = mergeGrants(needs);
   const dockerPathOptions = proc === undefined ? [] : ['systempaths=unconfined'];
   const pathOptions = cli === 'podman' ? buildPodmanMaskOptions(proc) : dockerPathOptions;
-  const security = [...unconfined, ...pathOptions];
+  const securityOptions = [...unconfined, ...pathOptions];
   return [
     ...['--cap-drop', 'ALL'],
     ...capabilities.flatMap((name) => ['--cap-add', name]),
     ...devices.flatMap((path) => ['--device', path]),
     ...rules.flatMap((rule) => ['--device-cgroup-rule', rule]),
-    ...['no-new-privileges', ...security].flatMap((option) => ['--security-opt', option]),
+    ...['no-new-privileges', ...securityOptions].flatMap((option) => ['--security-opt', option]),
     ...(withoutFilter ? ['--cgroupns', 'private'] : []),
     ...(sharedMemoryMiB === 0 ? [] : ['--shm-size', `${sharedMemoryMiB}m`]),
     ...(needsExplicitRootUser(needs, cli) ? ['--user', 'root'] : []),
@@ -139,9 +141,7 @@ function buildPodmanMaskOptions(proc: Grant['proc']): readonly string[] {
   return proc === 'all' ? ['unmask=ALL'] : ['unmask=/proc/sys', `mask=${hostSysctlFolders.join(':')}`];
 }
 
-/**
- * Combines the grants of all needs. In the result, `unconfined` lists the options that switch off seccomp or AppArmor.
- */
+/** Combines the grants of all needs. */
 function mergeGrants(needs: readonly NodeCapability[]) {
   const selectedGrants = needs.map((need) => grants[need]);
   const withoutFilter = selectedGrants.some((grant) => grant.withoutFilter);

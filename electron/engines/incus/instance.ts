@@ -70,10 +70,11 @@ export function toFoundNode(record: IncusRecord, instance: InstanceResponse | nu
   const startedAt = Date.parse(instance?.last_used_at ?? '');
   const hasRun = startedAt > 0;
   const instanceState = isReachable ? toNodeState(instance.status, hasRun) : 'unreachable';
+  const wasStoppedInSnapshot = labels[labelKeys.idle] !== undefined;
   const addresses = readAddresses(labels);
   // If the devices are unknown, the node counts as attached to all its networks.
   const devices = isReachable ? instance.expanded_devices : undefined;
-  // The time at which the node entered its state. It is unknown for the other states.
+  // The time at which the node entered its state. It is only known for `running` and `created`.
   let since: number | null = null;
   if (instanceState === 'running') since = startedAt;
   else if (instanceState === 'created') since = Number(facts['createdAt']);
@@ -82,9 +83,9 @@ export function toFoundNode(record: IncusRecord, instance: InstanceResponse | nu
     name,
     lab: labels[labelKeys.lab] ?? '',
     node: labels[labelKeys.node] ?? name,
-    // A node that was stopped when its snapshot was taken is reported as stopped after a restore, although its new
-    // instance has never run.
-    state: instanceState === 'created' && labels[labelKeys.idle] !== undefined ? 'stopped' : instanceState,
+    // After a restore, a node that was stopped in the snapshot is reported as stopped, although its new instance has
+    // never run.
+    state: instanceState === 'created' && wasStoppedInSnapshot ? 'stopped' : instanceState,
     since,
     ...(instanceState === 'stopped' && { lastStartedAt: startedAt }),
     // Incus does not record the exit code of the init process.

@@ -5,32 +5,40 @@ import { createRoutedNodeAccess } from './forward.ts';
 import { LabEngineIndex } from './lab-engine-index.ts';
 import type { ConnectedEngine } from './connected-engine.ts';
 
-/** The delay before events are subscribed to again after that failed for one of several engines. */
+/** The delay before a new subscription to events, after subscribing failed on some of the engines. */
 const resubscribeDelayMs = 1000;
 
 /**
  * Combines all engines in use into one `Engines`, which merges their listings and events, and routes each call to the
- * engine that has the lab or node. `labIndex` remembers which engine that is. Its `record…` methods take in what an
- * engine reported, and return what callers may see: a lab is hidden if an earlier engine has one of the same name.
- * Without an engine, most calls throw `engine/unreachable` or `engine/denied`. `list` reports the problem in `missing`
- * instead, and `events` waits for an engine. An event subscription also ends when an engine is added, so after `onEnd`
- * a caller should call `events` again and then list everything.
+ * engine that has the lab or node.
+ * Without an engine, most calls throw `engine/unreachable` or `engine/denied`. `list` reports the problem in its result
+ * instead, and `events` waits for an engine.
+ * An event subscription also ends when an engine is added. So after `onEnd`, a caller should call `events` again and
+ * then list everything.
  */
 export function joinEngines(targets: EngineTargets): Engines {
   // While several engines are in use, each listed node and network is annotated with its engine target.
   const shouldAnnotate = () => targets.inUse.length > 1;
+  // Remembers which engine has each lab and node. Its `record…` methods take what an engine reported, and return the
+  // visible part: a lab is hidden if an earlier engine has one of the same name.
   const labIndex = new LabEngineIndex(shouldAnnotate);
   const emptyListing: FoundResources = { nodes: [], networks: [], missing: [] };
 
   const listAll = async (): Promise<FoundResources> => {
     const requestedAt = Date.now();
     const responses = await Promise.all(
-      targets.inUse.map(async (connected) => ({ connected, listing: await connected.engine.list() })),
+      targets.inUse.map(async (connectedEngine) => ({
+        connected: connectedEngine,
+        listing: await connectedEngine.engine.list(),
+      })),
     );
+    // `missing` has the error messages of a listing that failed.
     const haveAllFailed = responses.every(({ listing }) => listing.missing.length > 0);
     if (haveAllFailed) return { ...emptyListing, missing: responses.flatMap(({ listing }) => listing.missing) };
     // Order matters: if two engines have a lab of the same name, the first one wins.
-    const listings = responses.map(({ connected, listing }) => labIndex.recordAll(connected, listing, requestedAt));
+    const listings = responses.map(({ connected: connectedEngine, listing }) =>
+      labIndex.recordAll(connectedEngine, listing, requestedAt),
+    );
     return {
       ...emptyListing,
       nodes: listings.flatMap(({ nodes }) => nodes),
@@ -44,27 +52,28 @@ export function joinEngines(targets: EngineTargets): Engines {
     const { inUse, preferred } = targets;
     if (inUse.length === 1) return preferred;
     if (labIndex.findByLab(lab) === undefined) await listAll();
-    const connected = labIndex.findByLab(lab) ?? null;
+    const connectedEngine = labIndex.findByLab(lab) ?? null;
     // The lab's engine may still be starting, e.g. Podman's service.
-    if (connected?.watch.current().state === 'looking') await connected.watch.check();
-    return connected;
+    const isStarting = connectedEngine?.watch.current().state === 'looking';
+    if (isStarting) await connectedEngine.watch.check();
+    return connectedEngine;
   };
 
   /** Returns the engine that has a lab or its snapshots, or else the preferred engine. */
   const getForLab = async (lab: string): Promise<Engine> => {
-    const connected = await findEngineOfLab(lab);
-    if (connected !== null) return connected.engine;
+    const connectedEngine = await findEngineOfLab(lab);
+    if (connectedEngine !== null) return connectedEngine.engine;
     // A destroyed lab can still have snapshots.
     for (const { engine } of targets.inUse.filter(({ isReady }) => isReady))
       if ((await engine.snapshots.list(lab)).length > 0) return engine;
     return targets.preferred.engine;
   };
 
-  const findEngineOfNode = async (id: string): Promise<ConnectedEngine> => {
+  const findEngineOfNode = async (nodeId: string): Promise<ConnectedEngine> => {
     const { inUse, preferred } = targets;
     if (inUse.length === 1) return preferred;
-    if (labIndex.findByNode(id) === undefined) await listAll();
-    return labIndex.findByNode(id) ?? preferred;
+    if (labIndex.findByNode(nodeId) === undefined) await listAll();
+    return labIndex.findByNode(nodeId) ?? preferred;
   };
 
   /** Subscribes to the events of all ready engines. The whole subscription ends when that of any engine does. */
@@ -91,12 +100,12 @@ export function joinEngines(targets: EngineTargets): Engines {
     signal.addEventListener('abort', stop, { once: true });
     const subscriptions = targets.inUse
       .filter(({ isReady }) => isReady)
-      .map((connected) => {
+      .map((connectedEngine) => {
         const forwardEvent = (event: EngineEvent) => {
-          const isVisible = labIndex.recordEvent(connected, event);
+          const isVisible = labIndex.recordEvent(connectedEngine, event);
           if (isVisible) onEvent(event);
         };
-        return connected.engine.events(forwardEvent, stopAndNotify, subscriptionAbort.signal);
+        return connectedEngine.engine.events(forwardEvent, stopAndNotify, subscriptionAbort.signal);
       });
     const failures = (await Promise.allSettled(subscriptions)).filter((result) => result.status === 'rejected');
     if (failures.length === 0) return;
@@ -113,9 +122,9 @@ export function joinEngines(targets: EngineTargets): Engines {
    * Merges the responses of all ready engines. If none is ready, queries the preferred one, which throws the reason.
    */
   const queryAllEngines = async <T>(query: (engine: Engine) => Promise<readonly T[]>): Promise<readonly T[]> => {
-    const ready = targets.inUse.filter(({ isReady }) => isReady);
-    const queried = ready.length === 0 ? [targets.preferred] : ready;
-    return (await Promise.all(queried.map(({ engine }) => query(engine)))).flat();
+    const readyEngines = targets.inUse.filter(({ isReady }) => isReady);
+    const enginesToQuery = readyEngines.length === 0 ? [targets.preferred] : readyEngines;
+    return (await Promise.all(enginesToQuery.map(({ engine }) => query(engine)))).flat();
   };
 
   return {
@@ -126,20 +135,20 @@ export function joinEngines(targets: EngineTargets): Engines {
     health: () => targets.checkAll(),
     list: async (lab) => {
       if (lab === undefined) return listAll();
-      const connected = await findEngineOfLab(lab);
+      const connectedEngine = await findEngineOfLab(lab);
       const requestedAt = Date.now();
-      return connected === null
+      return connectedEngine === null
         ? emptyListing
-        : labIndex.recordLab(connected, lab, await connected.engine.list(lab), requestedAt);
+        : labIndex.recordLab(connectedEngine, lab, await connectedEngine.engine.list(lab), requestedAt);
     },
-    inspectNode: async (id) => {
-      const connected = await findEngineOfNode(id);
+    inspectNode: async (nodeId) => {
+      const connectedEngine = await findEngineOfNode(nodeId);
       const requestedAt = Date.now();
-      const node = await connected.engine.inspectNode(id);
-      return node === null ? null : labIndex.recordNode(connected, node, requestedAt);
+      const node = await connectedEngine.engine.inspectNode(nodeId);
+      return node === null ? null : labIndex.recordNode(connectedEngine, node, requestedAt);
     },
     events,
-    ...createRoutedNodeAccess(async (id) => (await findEngineOfNode(id)).engine),
+    ...createRoutedNodeAccess(async (nodeId) => (await findEngineOfNode(nodeId)).engine),
     networks: {
       subnets: () => queryAllEngines(({ networks }) => networks.subnets()),
       list: () => queryAllEngines(({ networks }) => networks.list()),

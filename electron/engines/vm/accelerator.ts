@@ -64,33 +64,33 @@ const probeTimeoutMs = 5000;
 /**
  * Determines whether KVM can be used, by booting a test kernel: inside another virtual machine, the device can exist
  * although guests crash. The result is cached until the computer reboots.
- * @param kit the folder of the boot kit: the kernel, modules and agent with which every machine boots
+ * @param kitFolder has the kernel, modules and agent with which every machine boots
  */
-export async function findAccelerator(kit: string, device = '/dev/kvm'): Promise<Accelerator> {
+export async function findAccelerator(kitFolder: string, device = '/dev/kvm'): Promise<Accelerator> {
   const accessErrorCode = await access(device, constants.R_OK | constants.W_OK).then(
     () => null,
     ({ code }: NodeJS.ErrnoException) => code,
   );
   if (accessErrorCode === 'ENOENT') return { ...emulated, why: 'this computer has no /dev/kvm' };
   if (accessErrorCode !== null) return { ...emulated, why: 'you have no permission to use /dev/kvm', isDenied: true };
-  const hasKit = await access(join(kit, 'vmlinuz')).then(
+  const hasKernel = await access(join(kitFolder, 'vmlinuz')).then(
     () => true,
     () => false,
   );
   // Without a kernel to test with, assume KVM, but allow for the timeouts of emulation.
-  if (!hasKit) return { ...kvm, timeoutFactor: emulated.timeoutFactor, isUntried: true };
+  if (!hasKernel) return { ...kvm, timeoutFactor: emulated.timeoutFactor, isUntried: true };
   // The cache file holds the id of this computer's current boot, followed by `works` or `fails`.
-  const cacheFile = join(kit, 'kvm');
+  const cacheFile = join(kitFolder, 'kvm');
   const bootId = await readFile('/proc/sys/kernel/random/boot_id', 'utf8');
   const cachedResult = await readFile(cacheFile, 'utf8').catch(() => '');
   const isCacheCurrent = cachedResult.startsWith(bootId);
-  const doesKvmWork = isCacheCurrent ? cachedResult.endsWith('works') : await bootsKernel(kit, kvm);
+  const doesKvmWork = isCacheCurrent ? cachedResult.endsWith('works') : await bootsKernel(kitFolder, kvm);
   if (!isCacheCurrent) await writeFile(cacheFile, `${bootId}${doesKvmWork ? 'works' : 'fails'}`);
   return doesKvmWork ? kvm : { ...emulated, why: 'a virtual machine with KVM does not start here' };
 }
 
 /** Boots a kernel without a disk, and checks that its init program prints its first line. */
-async function bootsKernel(kit: string, accelerator: Accelerator): Promise<boolean> {
-  const run = { kit, accelerator, task: 'quorate.probe', extraArgs: [], timeout: probeTimeoutMs };
-  return (await runKernel(run)).includes('quorate: boots');
+async function bootsKernel(kitFolder: string, accelerator: Accelerator): Promise<boolean> {
+  const options = { kit: kitFolder, accelerator, task: 'quorate.probe', extraArgs: [], timeout: probeTimeoutMs };
+  return (await runKernel(options)).includes('quorate: boots');
 }

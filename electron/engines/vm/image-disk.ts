@@ -17,17 +17,16 @@ const unpackTimeoutMs = 300_000;
  * Converts a container image into a disk for virtual machines, unless that disk exists. Without root, only a guest
  * kernel can write a file system with all owners, links and modes. So the image is exported as a tar file into a
  * temporary folder, a temporary machine unpacks the tar onto an empty disk, and the folder is then renamed into place.
- * @param containers the engine that has the image
  * @throws LabError 'image/unavailable'
  */
 export async function ensureImageDisk(
-  containers: EngineImages,
+  containerImages: EngineImages,
   folders: VmFolders,
   tag: string,
   signal: AbortSignal,
 ): Promise<void> {
   const folder = getImageDiskFolder(folders, tag);
-  const image = await containers.files?.(tag);
+  const image = await containerImages.files?.(tag);
   if (image === undefined)
     throw new LabError('image/unavailable', `There is no container engine with the image ${tag}.`);
   if (image.architecture !== 'amd64')
@@ -38,7 +37,7 @@ export async function ensureImageDisk(
   const existingConfig = await readMachineJson<{ readonly imageId: string }>(`${folder}/config.json`);
   // Ensure the boot kit (the kernel, modules and agent of all machines) even if the disk exists, because an update of
   // Quorate can need a new kit.
-  const kit = await ensureKit(folders, signal);
+  const kitFolder = await ensureKit(folders, signal);
   if (existingConfig?.imageId === image.id) return;
   await mkdir(dirname(folder), { recursive: true });
   const buildFolder = await makeProcessFolder(dirname(folder), '.next-', (leftover) =>
@@ -46,16 +45,16 @@ export async function ensureImageDisk(
   );
   try {
     await image.writeTo(createWriteStream(`${buildFolder}/files.tar`), signal);
-    await copyFile(`${kit}/empty.qcow2`, `${buildFolder}/disk.qcow2`);
+    await copyFile(`${kitFolder}/empty.qcow2`, `${buildFolder}/disk.qcow2`);
     const output = await runKernel({
-      kit,
-      accelerator: await findAccelerator(kit),
+      kit: kitFolder,
+      accelerator: await findAccelerator(kitFolder),
       task: 'quorate.unpack',
       timeout: unpackTimeoutMs,
       signal,
       extraArgs: [
         ...driveArgs(`${buildFolder}/disk.qcow2`, 'format=qcow2,cache=unsafe'),
-        ...driveArgs(`${kit}/kit.img`, 'format=raw,readonly=on'),
+        ...driveArgs(`${kitFolder}/kit.img`, 'format=raw,readonly=on'),
         ...driveArgs(`${buildFolder}/files.tar`, 'format=raw,readonly=on'),
       ],
     });
@@ -67,16 +66,16 @@ export async function ensureImageDisk(
     await writeMachineJson(`${buildFolder}/config.json`, { ...image.config, imageId: image.id });
     await rm(folder, { recursive: true, force: true });
     await rename(buildFolder, folder);
-    await removeUnused(containers, folders);
+    await removeUnusedDisks(containerImages, folders);
   } finally {
     await rm(buildFolder, { recursive: true, force: true });
   }
 }
 
 /** Removes the disks of images that no longer exist. Nodes keep their own disks. */
-async function removeUnused(containers: EngineImages, folders: VmFolders): Promise<void> {
+async function removeUnusedDisks(containerImages: EngineImages, folders: VmFolders): Promise<void> {
   for (const tag of await listImagesWithDisks(folders))
-    if (!(await containers.has(tag))) await rm(getImageDiskFolder(folders, tag), { recursive: true, force: true });
+    if (!(await containerImages.has(tag))) await rm(getImageDiskFolder(folders, tag), { recursive: true, force: true });
 }
 
 /** Builds the QEMU arguments for a disk. QEMU requires commas in paths to be doubled. */

@@ -37,7 +37,7 @@ export interface CaptureStartOptions {
  * Starts a packet capture in a lab, with one tap (a stream of packets) for each network interface. Resolves when all
  * taps listen. If the start fails, nothing is left running.
  */
-export type OpenCapture = (lab: string, request: CaptureRequest, work: CaptureStartOptions) => Promise<Capture>;
+export type OpenCapture = (lab: string, request: CaptureRequest, options: CaptureStartOptions) => Promise<Capture>;
 
 /** The time that tcpdump gets to start listening. tcpdump is killed after the requested duration plus this time. */
 const startTimeoutSeconds = 120;
@@ -48,15 +48,15 @@ const startTimeoutSeconds = 120;
  */
 export async function openCapture(
   deps: CaptureDependencies,
-  ...[lab, request, work]: Parameters<OpenCapture>
+  ...[lab, request, options]: Parameters<OpenCapture>
 ): Promise<Capture> {
-  const find = () => deps.labs.find(lab);
-  const found = await find();
-  const { points, notes } = selectCapturePoints(lab, found, request);
-  const labRequest = readLabRequest(lab, found);
-  const ports = findLabRecipe(deps.recipes, labRequest, found)?.ports?.(labRequest) ?? [];
-  const openSource = await createSourceOpener(await deps.engine.getForLab(lab), deps, request, work);
-  // Each tap calls `wake` when it has new packets or has ended, which ends the reader's current wait.
+  const findResources = () => deps.labs.find(lab);
+  const resources = await findResources();
+  const { points, notes } = selectCapturePoints(lab, resources, request);
+  const labRequest = readLabRequest(lab, resources);
+  const ports = findLabRecipe(deps.recipes, labRequest, resources)?.ports?.(labRequest) ?? [];
+  const openSource = await createSourceOpener(await deps.engine.getForLab(lab), deps, request, options);
+  // Each tap calls `wake` when it has new packets or has ended. That ends the current call of `waitForTaps` below.
   let wake = () => {};
   const tapResults = await Promise.allSettled(
     points.map(
@@ -67,13 +67,16 @@ export async function openCapture(
   const taps = tapResults.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
   try {
     for (const result of tapResults) if (result.status === 'rejected') throw result.reason;
-    await waitUntilListening(taps, work.signal);
+    await waitUntilListening(taps, options.signal);
   } catch (error) {
     await Promise.allSettled(taps.map((tap) => tap.stop()));
     throw error;
   }
-  for (const note of notes) work.onNote(note);
-  const poller = new CaptureLabPoller({ lab, find, points, intervalMs: deps.pollIntervalMs ?? 1000 }, found);
+  for (const note of notes) options.onNote(note);
+  const poller = new CaptureLabPoller(
+    { lab, find: findResources, points, intervalMs: deps.pollIntervalMs ?? 1000 },
+    resources,
+  );
   const waitForTaps = async (timeoutMs: number) => {
     const woken = deferred();
     wake = () => woken.resolve();
@@ -85,7 +88,7 @@ export async function openCapture(
     taps,
     poller,
     waitForTaps,
-    onNote: work.onNote,
+    onNote: options.onNote,
   });
 }
 
@@ -109,7 +112,8 @@ async function createSourceOpener(
     };
   const image = await images.ensure(netImage, onProgress, signal, engine);
   return ({ foundNode: node, fullName }) => {
-    // The command finds the interface by its Ethernet address. With `unknown`, it fails with a message that says so.
+    // The command finds the interface by its MAC address. If that is `unknown`, the command fails with a message that
+    // says so.
     const command = buildTcpdumpCommand(
       node.macs?.[fullName] ?? 'unknown',
       Math.ceil(seconds) + startTimeoutSeconds,
@@ -137,10 +141,12 @@ const createNoFiltersError = () =>
 async function waitUntilListening(taps: readonly PacketTap[], signal: AbortSignal): Promise<void> {
   const createTimeoutError = () =>
     new LabError('command/timeout', `tcpdump did not listen within ${startTimeoutSeconds} s.`);
-  const listen = async (tap: PacketTap) => {
+  const requireListening = async (tap: PacketTap) => {
     if (!(await tap.listening)) throw createStartError(tap);
   };
-  await withTimeout(Promise.all(taps.map(listen)), startTimeoutSeconds * 1000, createTimeoutError, { signal });
+  await withTimeout(Promise.all(taps.map(requireListening)), startTimeoutSeconds * 1000, createTimeoutError, {
+    signal,
+  });
 }
 
 /**

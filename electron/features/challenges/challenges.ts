@@ -28,13 +28,14 @@ import { ChallengeStore, createChallengeNotReadyError } from './store.ts';
 import { findChallengeRecipe, type ChallengeRecipe } from './challenge-recipe.ts';
 import { needsConcealment, isChallengeStarting, buildChallengeResult, buildChallengeView } from './view.ts';
 
+/** The RPC `client` must show labs as they are, with nothing concealed. */
 export interface ChallengeDependencies extends Pick<RecipeTestBackend, 'client' | 'openTrials'> {
   readonly engine: Engines;
   readonly recipes: RecipeStore;
   readonly records: ResultLines<ChallengeRecord>;
   readonly results: Results;
   readonly history: Pick<CommandHistory, 'read'>;
-  /** Calls {@link Challenges.waitUntilNoticed} in a process that outlives this one. */
+  /** Calls {@link Challenges.waitForWarning} in a process that outlives this one. */
   readonly noticeLater: (lab: string) => Promise<void>;
 }
 
@@ -44,16 +45,11 @@ type StartedChallenge = { readonly lab: string; readonly runId: string };
  * The service for challenges: labs with a hidden trouble that a learner has to find and repair. A challenge's record is
  * in a file, so any process can continue it. Its state goes from `deploying` through `staging` to `running`, and ends
  * as `solved`, `given-up` or `failed`.
- * - A *task* is the list of one or two troubles that make up a challenge.
- * - A record's `setUp` describes what was staged, and has the hints.
- * - A trouble is *noticed* once the lab shows its warning, from which the later hints are built. `setUp.noticeBy` is
- *   the deadline for that, and is cleared afterwards.
- * - A record's `typed` lists the learner's commands and actions.
- * - The service's RPC `client` sees labs as they are, with nothing concealed.
+ * A *task* is the list of one or two troubles that make up a challenge.
  */
 export class Challenges {
   readonly #closing = new AbortController();
-  readonly #starting = new Set<Promise<void>>();
+  readonly #pendingSetUps = new Set<Promise<void>>();
   readonly #store: ChallengeStore;
 
   constructor(private readonly parts: ChallengeDependencies) {
@@ -65,7 +61,7 @@ export class Challenges {
     return recipes.values().flatMap((recipe) => {
       const { easy, medium, hard } = listChallengeTasks(findChallengeRecipe(recipes, recipe)?.troubles ?? []);
       const counts = { easy: easy.length, medium: medium.length, hard: hard.length };
-      // A hard task combines two troubles, so a recipe without easy or medium tasks has none at all.
+      // A hard task combines two easy or medium troubles, so hard tasks need not be counted here.
       const hasNoTasks = easy.length + medium.length === 0;
       return hasNoTasks ? [] : { recipe: recipe.info.kind, title: recipe.info.title, counts };
     });
@@ -113,7 +109,8 @@ export class Challenges {
     if (challengeRecipe === null) throw new LabError('internal', `${recipe} has challenges, but no client.`);
     // The first task is the chosen one, and the others are fallbacks. All their troubles need the same lab.
     const [chosenTask] = tasks;
-    const { nodes, settings } = chosenTask[0];
+    const [firstTrouble] = chosenTask;
+    const { nodes, settings } = firstTrouble;
     const { lab, runId } = await client.call('lab.deploy', {
       ...deployInput,
       ...getLabShape(challengeRecipe.recipeUnderTest, nodes, settings),
@@ -137,10 +134,10 @@ export class Challenges {
       hints: 0,
       typed: [],
     });
-    const starting = this.#setUp(challengeRecipe, { lab, runId }, tasks)
+    const pendingSetUp = this.#stageAfterDeploy(challengeRecipe, { lab, runId }, tasks)
       .catch((error: unknown) => results.reportStoreFailure(error))
-      .finally(() => this.#starting.delete(starting));
-    this.#starting.add(starting);
+      .finally(() => this.#pendingSetUps.delete(pendingSetUp));
+    this.#pendingSetUps.add(pendingSetUp);
     return { lab, runId };
   }
 
@@ -166,8 +163,8 @@ export class Challenges {
     if (labResources.nodes.length + labResources.networks.length > 0) {
       await this.storeTypedCommands(lab);
       const { runId } = await client.call('lab.destroy', { lab });
-      // Null stands for the recipe folder's file, which is not needed to wait for a run.
-      await waitForRunSteps(createRecipeTestBackend(null, this.parts), runId, signal);
+      const backend = createRecipeTestBackend(/* recipe file */ null, this.parts);
+      await waitForRunSteps(backend, runId, signal);
     }
     await this.leave(lab);
     return this.start({ ...request, name: lab, level, seed }).catch((cause: unknown) => {
@@ -187,21 +184,22 @@ export class Challenges {
    */
   async waitUntilNoticed(lab: string, signal: AbortSignal): Promise<void> {
     const record = this.#store.requireSetUp(lab);
+    // `setUp` describes what was staged. Its `noticeBy` is the deadline for the warning, and is cleared after the wait.
     const { setUp } = record;
     if (setUp.noticeBy === undefined) return;
     // False once another process has ended this wait, or the challenge has been replaced.
-    const isSameStaging = (stored = this.#store.find(lab)) => stored?.setUp?.noticeBy === setUp.noticeBy;
-    const noticedSetUp = await this.#withTestedLab(record, signal, (challengeRecipe, tested) =>
-      awaitWarningHints(challengeRecipe, tested, setUp, isSameStaging),
+    const isStillWaiting = (stored = this.#store.find(lab)) => stored?.setUp?.noticeBy === setUp.noticeBy;
+    const setUpWithHints = await this.#withTestedLab(record, signal, (challengeRecipe, testedLab) =>
+      awaitWarningHints(challengeRecipe, testedLab, setUp, isStillWaiting),
     );
-    if (noticedSetUp === null) await this.storeTypedCommands(lab);
+    const isWarningMissing = setUpWithHints === null;
+    if (isWarningMissing) await this.storeTypedCommands(lab);
     await this.#store.update(record, (stored) => {
-      if (!isSameStaging(stored)) return stored;
-      // No warning appeared. If the learner has typed nothing, the trouble had no effect. Otherwise the learner may
-      // have repaired it before the warning was due.
-      if (noticedSetUp === null && stored.typed.length === 0)
-        return { ...stored, ...toFailedState(createNoEffectError()) };
-      return { ...stored, setUp: { ...(noticedSetUp ?? setUp), noticeBy: undefined } };
+      if (!isStillWaiting(stored)) return stored;
+      // If no warning appeared although the learner has typed nothing, the trouble had no effect. A learner who has
+      // typed something may have repaired it before the warning was due.
+      if (isWarningMissing && stored.typed.length === 0) return { ...stored, ...toFailedState(createNoEffectError()) };
+      return { ...stored, setUp: { ...(setUpWithHints ?? setUp), noticeBy: undefined } };
     });
   }
 
@@ -212,8 +210,8 @@ export class Challenges {
   async check(lab: string, signal: AbortSignal): Promise<ChallengeView> {
     await this.waitUntilNoticed(lab, signal);
     const record = this.#store.requireSetUp(lab);
-    const goals = await this.#withTestedLab(record, signal, (challengeRecipe, tested) =>
-      checkChallengeGoals(challengeRecipe, tested, record.setUp),
+    const goals = await this.#withTestedLab(record, signal, (challengeRecipe, testedLab) =>
+      checkChallengeGoals(challengeRecipe, testedLab, record.setUp),
     );
     await this.#store.update(record, (stored) => ({
       ...stored,
@@ -226,18 +224,19 @@ export class Challenges {
   }
 
   /**
-   * Reveals the next hint. The last one has the repairs for the lab's current state.
+   * Reveals the next hint. The last hint lists the repairs for the lab's current state.
    * @throws LabError as {@link checkChallengeGoals}
    */
   async hint(lab: string, signal: AbortSignal): Promise<ChallengeView> {
     // The first hint is known from the start. The later ones come from the warning.
-    if (this.#store.require(lab).hints > 0) await this.waitUntilNoticed(lab, signal);
+    const isFirstHintRevealed = this.#store.require(lab).hints > 0;
+    if (isFirstHintRevealed) await this.waitUntilNoticed(lab, signal);
     const record = this.#store.requireSetUp(lab);
     const revealedHintCount = Math.min(record.hints + 1, hintKinds.length);
     const needsFreshRepairHints = revealedHintCount === hintKinds.length && record.state === 'running';
     const refreshedSetUp = needsFreshRepairHints
-      ? await this.#withTestedLab(record, signal, (challengeRecipe, tested) =>
-          refreshRepairHints(challengeRecipe, tested, record.setUp),
+      ? await this.#withTestedLab(record, signal, (challengeRecipe, testedLab) =>
+          refreshRepairHints(challengeRecipe, testedLab, record.setUp),
         )
       : null;
     await this.#store.update(record, (stored) => ({
@@ -286,10 +285,13 @@ export class Challenges {
     const { engine, history } = this.parts;
     const record = this.#store.find(lab);
     if (record?.state !== 'running') return;
-    const [typed, { entries }] = await Promise.all([readCommandsTypedSince(engine, lab, record.at), history.read(lab)]);
+    const [shellCommands, { entries }] = await Promise.all([
+      readCommandsTypedSince(engine, lab, record.at),
+      history.read(lab),
+    ]);
     const labChanges = entries.filter(({ startedAt }) => startedAt >= record.at);
     const newEntries = [
-      ...typed.map((one) => ({ ...one, text: redactCommand(one.text) })),
+      ...shellCommands.map((one) => ({ ...one, text: redactCommand(one.text) })),
       ...labChanges.map(({ startedAt, title }) => ({ at: startedAt, node: null, text: title })),
     ];
     await this.#store.update(record, (stored) => addTypedCommands(stored, newEntries));
@@ -298,19 +300,19 @@ export class Challenges {
   /** Cancels the challenges that are still being set up, and waits for them. */
   async close(): Promise<void> {
     this.#closing.abort();
-    await Promise.all(this.#starting);
+    await Promise.all(this.#pendingSetUps);
   }
 
   /** Waits for the deploy, stages the first of `tasks` that works, and records the challenge as running or failed. */
-  async #setUp(
+  async #stageAfterDeploy(
     challengeRecipe: ChallengeRecipe,
     { lab, runId }: StartedChallenge,
     tasks: readonly ChallengeTask[],
   ): Promise<void> {
     const { signal } = this.#closing;
     const record = this.#store.require(lab);
-    const updateRecord = (to: Partial<ChallengeRecord>) =>
-      this.#store.update(record, (stored) => ({ ...stored, ...to }));
+    const updateRecord = (changes: Partial<ChallengeRecord>) =>
+      this.#store.update(record, (stored) => ({ ...stored, ...changes }));
     const backend = createRecipeTestBackend(challengeRecipe.file, this.parts);
     // Ignore the error of a failed deploy: its run shows the cause, and what can be done.
     const isDeployed = await waitForRunSteps(backend, runId, signal).then(
@@ -320,11 +322,12 @@ export class Challenges {
     if (!isDeployed) return this.leave(lab);
     try {
       await updateRecord({ state: 'staging' });
-      const setUp = await this.#withTestedLab(record, signal, (_, tested) =>
-        stageChallenge(challengeRecipe.recipeUnderTest, tested, tasks),
+      const setUp = await this.#withTestedLab(record, signal, (_, testedLab) =>
+        stageChallenge(challengeRecipe.recipeUnderTest, testedLab, tasks),
       );
       await updateRecord({ state: 'running', at: Date.now(), setUp, goals: buildChallengeGoals(setUp.before) });
-      if (setUp.noticeBy !== undefined) await this.parts.noticeLater(lab);
+      const isWarningPending = setUp.noticeBy !== undefined;
+      if (isWarningPending) await this.parts.noticeLater(lab);
     } catch (error) {
       await updateRecord(toFailedState(error));
     }

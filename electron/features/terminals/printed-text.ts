@@ -42,16 +42,15 @@ function withoutEcho(text: string, typed: string): string {
     (remaining, line) => (line === '' ? remaining : remaining.replace(`${line}\n`, '')),
     text,
   );
+  // The last typed line had no Enter yet. Its echo is at the start of the text.
   let matchingLength = 0;
   while (
     matchingLength < unfinishedLine.length &&
     withoutEchoedLines[matchingLength] === unfinishedLine[matchingLength]
   )
     matchingLength += 1;
-  // Remove the echo of the last typed line, which had no Enter yet and is echoed at the start of the text. Accept a
-  // partial match, since the user may have continued typing after the command ended. One or two equal characters can be
-  // chance.
-  return matchingLength === unfinishedLine.length || matchingLength > 2
-    ? withoutEchoedLines.slice(matchingLength)
-    : withoutEchoedLines;
+  // Accept a partial match, since the user may have continued typing after the command ended. One or two equal
+  // characters can be chance.
+  const startsWithEcho = matchingLength === unfinishedLine.length || matchingLength > 2;
+  return startsWithEcho ? withoutEchoedLines.slice(matchingLength) : withoutEchoedLines;
 }

@@ -15,6 +15,9 @@ import { Terminal } from './terminal.ts';
 /** A login shell, so that it reads the profile of the node. */
 const shellArgv = ['bash', '-l'];
 
+/** The argument of `Terminal.close` when there is no error to report. */
+const noError = null;
+
 /**
  * The exit codes of a shell whose node has stopped: null for a broken connection, or 128 + SIGHUP, SIGKILL or SIGTERM.
  * The engine may still report the node as running.
@@ -31,7 +34,7 @@ export interface OpenTerminalRequest extends ScreenSize {
 }
 
 /** Called when a command starts in a terminal. */
-type OnEntered = (lab: string, node: string, text: string) => void;
+type OnCommandEntered = (lab: string, node: string, text: string) => void;
 
 type TerminalEngine = Pick<Engine, 'list' | 'attach' | 'exec' | 'events'>;
 
@@ -39,22 +42,20 @@ type TerminalEngine = Pick<Engine, 'list' | 'attach' | 'exec' | 'events'>;
  * The registry of the terminals in all labs. A terminal is `waiting` while it has no shell, `open` while it has one,
  * and finally `closed`. It survives when a page of the user interface is closed. It also survives a restart of its
  * node: the terminal waits until the engine's start event gives it a new shell. It is closed on request, when the user
- * exits its shell, or when its node is removed. `Terminal.close` takes the error to report, or null for none.
- *
- * In an engine's listing, a non-empty `missing` means that the engine did not respond.
+ * exits its shell, or when its node is removed.
  */
 export class Terminals {
   readonly shells: LabShells;
   readonly #engine: TerminalEngine;
-  readonly #onEntered: OnEntered | undefined;
+  readonly #onCommandEntered: OnCommandEntered | undefined;
   readonly #byId = new Map<string, Terminal>();
   readonly #openingByKey = new Map<string, Promise<Terminal>>();
   /** Labs whose nodes are being replaced by new ones with the same names. */
-  readonly #beingReplaced = new Set<string>();
+  readonly #labsBeingReplaced = new Set<string>();
   #eventSubscription: AbortController | null = null;
 
-  constructor(deps: { readonly engine: TerminalEngine; readonly onEntered?: OnEntered }) {
-    this.#onEntered = deps.onEntered;
+  constructor(deps: { readonly engine: TerminalEngine; readonly onEntered?: OnCommandEntered }) {
+    this.#onCommandEntered = deps.onEntered;
     this.#engine = deps.engine;
     this.shells = new LabShells(deps.engine, (lab) => this.#listByLab(lab));
   }
@@ -64,12 +65,12 @@ export class Terminals {
    * @throws LabError 'input/unknown' if there is no such node, 'engine/unreachable'
    */
   async open(request: OpenTerminalRequest): Promise<TerminalInfo> {
-    const key = JSON.stringify([request.lab, request.node, request.key]);
-    let opening = this.#openingByKey.get(key);
+    const registryKey = JSON.stringify([request.lab, request.node, request.key]);
+    let opening = this.#openingByKey.get(registryKey);
     if (!opening) {
       opening = this.#create(request);
-      this.#openingByKey.set(key, opening);
-      const forget = () => this.#openingByKey.delete(key);
+      this.#openingByKey.set(registryKey, opening);
+      const forget = () => this.#openingByKey.delete(registryKey);
       opening.then((terminal) => this.#onceClosed(terminal, forget), forget);
     }
     const terminal = await opening;
@@ -83,21 +84,21 @@ export class Terminals {
 
   /** Subscribes to a terminal's state and title. @throws LabError 'input/unknown' */
   watch(terminalId: string, onInfo: (info: TerminalInfo) => void): () => void {
-    return this.#find(terminalId).watch(onInfo);
+    return this.#requireTerminal(terminalId).watch(onInfo);
   }
 
   /** Attaches a page to a terminal's input and output. @throws LabError 'input/unknown' */
   attach(terminalId: string, sink: TerminalSink): TerminalSource {
-    return this.#find(terminalId).attach(sink);
+    return this.#requireTerminal(terminalId).attach(sink);
   }
 
   async resize(terminalId: string, size: ScreenSize): Promise<void> {
-    await this.#find(terminalId).resize(size);
+    await this.#requireTerminal(terminalId).resize(size);
   }
 
   /** Returns whether a command is running in the foreground of a terminal, and which. */
   async busy(terminalId: string): Promise<{ busy: boolean; command: string }> {
-    const terminal = this.#find(terminalId);
+    const terminal = this.#requireTerminal(terminalId);
     if (terminal.state !== 'open') return { busy: false, command: '' };
     const node = await this.#requireNode(terminal.lab, terminal.node);
     const command = await getForegroundCommand(this.#engine, node.id, terminalId);
@@ -106,7 +107,7 @@ export class Terminals {
 
   /** Kills the shell and everything in it. Succeeds if the terminal is already closed. */
   async close(terminalId: string): Promise<void> {
-    await this.#byId.get(terminalId)?.close(null);
+    await this.#byId.get(terminalId)?.close(noError);
   }
 
   /**
@@ -114,7 +115,7 @@ export class Terminals {
    */
   closeAll(lab: string, node?: string): number {
     const terminals = this.#listByLab(lab).filter((terminal) => node === undefined || terminal.node === node);
-    for (const terminal of terminals) void terminal.close(null).catch(() => undefined);
+    for (const terminal of terminals) void terminal.close(noError).catch(() => undefined);
     return terminals.length;
   }
 
@@ -123,9 +124,9 @@ export class Terminals {
    * that releases the hold.
    */
   hold(lab: string): () => void {
-    this.#beingReplaced.add(lab);
+    this.#labsBeingReplaced.add(lab);
     return () => {
-      this.#beingReplaced.delete(lab);
+      this.#labsBeingReplaced.delete(lab);
       for (const terminal of this.#listByLab(lab)) if (terminal.state === 'waiting') void this.#restartShell(terminal);
     };
   }
@@ -145,7 +146,7 @@ export class Terminals {
   /** Kills all shells when the backend shuts down. */
   async dispose(): Promise<void> {
     this.#eventSubscription?.abort();
-    await Promise.allSettled([...this.#byId.values()].map((terminal) => terminal.close(null)));
+    await Promise.allSettled([...this.#byId.values()].map((terminal) => terminal.close(noError)));
   }
 
   /** Registers a new terminal, and starts its shell if the node is running. */
@@ -158,7 +159,7 @@ export class Terminals {
       node,
       size: { cols, rows },
       onCommand: (text) => {
-        this.#onEntered?.(lab, node, text);
+        this.#onCommandEntered?.(lab, node, text);
         return this.shells.onCommandStarted(terminal, text);
       },
       onIdle: () => this.shells.becameIdle(),
@@ -206,25 +207,25 @@ export class Terminals {
   /**
    * Handles the exit of a shell: closes the terminal if the user ended the shell or the node is gone, and otherwise
    * waits for the node to start again.
-   * @param startedAt the node's `since` at the time when the shell was started
+   * @param nodeStartedAt the start time of the node when the shell was started
    */
-  async #onShellExit(terminal: Terminal, startedAt: number | null, exitCode: number | null): Promise<void> {
-    const { nodes, missing } = await this.#engine.list(terminal.lab);
+  async #onShellExit(terminal: Terminal, nodeStartedAt: number | null, exitCode: number | null): Promise<void> {
+    const { nodes, missing: listingErrors } = await this.#engine.list(terminal.lab);
     const node = nodes.find((candidate) => candidate.node === terminal.node);
-    const isGone = node === undefined && missing.length === 0 && !this.#beingReplaced.has(terminal.lab);
+    const isGone = node === undefined && listingErrors.length === 0 && !this.#labsBeingReplaced.has(terminal.lab);
     // `since` is when the node last changed its state, so it differs after a restart.
-    const hasKeptRunning = node?.state === 'running' && node.since === startedAt;
+    const hasKeptRunning = node?.state === 'running' && node.since === nodeStartedAt;
     const wasExitedByUser = hasKeptRunning && !deadNodeExitCodes.includes(exitCode);
-    if (isGone || wasExitedByUser) return terminal.close(null);
+    if (isGone || wasExitedByUser) return terminal.close(noError);
     terminal.waitForNode();
     terminal.printNotice(`The shell ended because ${terminal.node} stopped. A new one opens when it starts.`);
     // Check that the node responds: an engine lists a dead node as running until it has cleaned up, and would print its
     // own error in place of a shell.
-    if (hasKeptRunning && !(await this.#responds(node.id))) return;
+    if (hasKeptRunning && !(await this.#isNodeResponding(node.id))) return;
     await this.#restartShell(terminal);
   }
 
-  async #responds(nodeId: string): Promise<boolean> {
+  async #isNodeResponding(nodeId: string): Promise<boolean> {
     return await this.#engine.exec(nodeId, ['true'], { timeout: 10_000 }).then(
       ({ exitCode }) => exitCode === 0,
       () => false,
@@ -240,9 +241,10 @@ export class Terminals {
       await this.#startShell(terminal);
     } catch (thrown) {
       const error = toWireError(thrown);
-      // Keep waiting if there is no engine (`engineReady` tries again), or if the node is being replaced (the new
+      // Keep waiting if there is no engine (`onEngineReady` tries again), or if the node is being replaced (the new
       // node's start event tries again).
-      if (error.code !== 'engine/unreachable' && !this.#beingReplaced.has(terminal.lab)) await terminal.close(error);
+      if (error.code !== 'engine/unreachable' && !this.#labsBeingReplaced.has(terminal.lab))
+        await terminal.close(error);
       return;
     }
     // This is printed before the prompt, since output of the shell arrives in a later turn of the event loop.
@@ -254,25 +256,25 @@ export class Terminals {
     if (this.#eventSubscription && !this.#eventSubscription.signal.aborted) return;
     const subscription = new AbortController();
     this.#eventSubscription = subscription;
-    const ended = () => {
+    const onEnd = () => {
       if (this.#eventSubscription === subscription) this.#eventSubscription = null;
     };
-    this.#engine.events((event) => this.#onEvent(event), ended, subscription.signal).catch(ended);
+    this.#engine.events((event) => this.#onEvent(event), onEnd, subscription.signal).catch(onEnd);
   }
 
   /** Closes the terminals of a node that was removed, and gives new shells to those of a node that is back. */
   #onEvent(event: EngineEvent): void {
     if (event.kind !== 'node') return;
     const terminals = this.#listByLab(event.lab).filter((terminal) => terminal.node === event.name);
-    if (event.action === 'destroy' && !this.#beingReplaced.has(event.lab))
-      for (const terminal of terminals) void terminal.close(null).catch(() => undefined);
+    if (event.action === 'destroy' && !this.#labsBeingReplaced.has(event.lab))
+      for (const terminal of terminals) void terminal.close(noError).catch(() => undefined);
     if (['start', 'unpause', 'reachable'].includes(event.action))
       for (const terminal of terminals) void this.#restartShell(terminal);
   }
 
-  #onceClosed(terminal: Terminal, act: () => void): void {
+  #onceClosed(terminal: Terminal, callback: () => void): void {
     terminal.watch((info) => {
-      if (info.state === 'closed') act();
+      if (info.state === 'closed') callback();
     });
   }
 
@@ -280,17 +282,17 @@ export class Terminals {
     return [...this.#byId.values()].filter((terminal) => terminal.lab === lab);
   }
 
-  #find(terminalId: string): Terminal {
+  #requireTerminal(terminalId: string): Terminal {
     const terminal = this.#byId.get(terminalId);
     if (!terminal) throw new LabError('input/unknown', 'This terminal is closed.', { field: 'terminalId' });
     return terminal;
   }
 
   async #requireNode(lab: string, node: string): Promise<FoundNode> {
-    const { nodes, missing } = await this.#engine.list(lab);
+    const { nodes, missing: listingErrors } = await this.#engine.list(lab);
     const found = nodes.find((candidate) => candidate.node === node);
     if (found) return found;
-    if (missing.length > 0) throw new LabError('engine/unreachable', missing.join('\n'));
+    if (listingErrors.length > 0) throw new LabError('engine/unreachable', listingErrors.join('\n'));
     throw nodes.length === 0 ? createUnknownLabError(lab) : unknownNode(lab, node, nodes);
   }
 }

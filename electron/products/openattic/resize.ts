@@ -6,14 +6,12 @@ import { guardNodeLocalEntities } from '../../core/recipes/guard/node-local-enti
 import { getRemovalConsent } from '../../core/recipes/losses.ts';
 import type { LabContext } from '../../core/recipes/lab.ts';
 import { requirePostgresDatabase, getPostgresNodeAddresses, requirePrimaryNode } from '../postgres/server-state.ts';
-import { planPostgresNodeRemoval as removeServer } from '../postgres/resize.ts';
+import { planPostgresNodeRemoval } from '../postgres/resize.ts';
 import { openatticHealthStep, joinHostsSteps } from './deploy.ts';
 import { getOpenatticHostName, openatticNodeKind, listRegisteredHosts } from './hosts.ts';
 import type { RemovalRequest } from '../../core/recipes/lab.ts';
 
-/**
- * Plans adding a host to an openATTIC lab: creates the node, and runs steps 2 to 4 of the installation guide for it.
- */
+/** Plans adding a host to an openATTIC lab: creates the node, and connects it to the shared PostgreSQL database. */
 export function planOpenatticHostAddition(lab: LabContext & { readonly node: string }): readonly Step[] {
   const { request, image, node } = lab;
   return [
@@ -30,10 +28,10 @@ export function planOpenatticHostAddition(lab: LabContext & { readonly node: str
  */
 export function planOpenatticHostRemoval(lab: LabContext & RemovalRequest): readonly Step[] {
   const { node, view } = lab;
-  const serverRemovalSteps = removeServer(lab);
+  const serverRemovalSteps = planPostgresNodeRemoval(lab);
   if (!listRegisteredHosts(view).includes(node)) return serverRemovalSteps;
   const primary = requirePrimaryNode(requirePostgresDatabase(lab));
-  // `removeServer` has already refused the primary, so this cannot happen.
+  // This cannot happen, because planning the removal of the PostgreSQL node has already refused the primary.
   if (primary === node) throw new LabError('internal', 'The host with the database would remove itself.');
   return [
     ...guardNodeLocalEntities(lab, ['volume'], getRemovalConsent(lab), 'Copy what you need, and delete them.'),

@@ -21,9 +21,8 @@ export function planStandbyAddition(lab: LabContext & { readonly node: string })
   const { request, image, node } = lab;
   const primary = requirePrimaryNode(requirePostgresDatabase(lab));
   // In a retry, the node already exists. A running standby is kept as it is, and a stopped standby is only started.
-  const replica = lab.found.nodes.some((one) => one.node === node && one.state === 'running')
-    ? findReplica(requirePostgresDatabase(lab), node)
-    : undefined;
+  const isNodeRunning = lab.found.nodes.some((foundNode) => foundNode.node === node && foundNode.state === 'running');
+  const replica = isNodeRunning ? findReplica(requirePostgresDatabase(lab), node) : undefined;
   if (replica?.answers === true && replica.kind === 'standby') return [postgresHealthStep([node])];
   if (replica?.kind === 'stopped' && replica.leads === false)
     return [commandsStep('start', `Start the server on ${node}`, [[startServer(node)]]), postgresHealthStep([node])];
@@ -37,25 +36,26 @@ export function planStandbyAddition(lab: LabContext & { readonly node: string })
   ];
 }
 
-type Removal = LabContext & RemovalRequest;
+type RemovalContext = LabContext & RemovalRequest;
 
 /**
  * Plans removing a node from a PostgreSQL lab. The other servers need no change, because none has a list of standbys.
  * @throws LabError 'input/invalid' with field `node` for the last node, the only primary, and a standby that commits
  *   wait for
  */
-export function planPostgresNodeRemoval(lab: Removal): readonly Step[] {
+export function planPostgresNodeRemoval(lab: RemovalContext): readonly Step[] {
   const { node, request, found } = lab;
   const createRefusal = (message: string, fix: string) =>
     new LabError('input/invalid', message, { field: 'node', fix });
   if (found.nodes.length <= 1) throw createRefusal(`${node} is the only node.`, `Destroy ${request.name} instead.`);
   const database = requirePostgresDatabase(lab);
   const { leaders } = getQuorum(database);
-  if (leaders.length === 1 && leaders[0] === node)
-    throw createRefusal(`${node} is the primary.`, 'Promote a standby first.');
+  const isOnlyPrimary = leaders.length === 1 && leaders[0] === node;
+  if (isOnlyPrimary) throw createRefusal(`${node} is the primary.`, 'Promote a standby first.');
   // With synchronous replication, commits may depend on this standby. That is accepted if a new node replaces it at
   // once.
-  if (database.commitsNeed?.includes(node) === true && lab.isReplaced !== true)
+  const doCommitsWaitForNode = database.commitsNeed?.includes(node) === true;
+  if (doCommitsWaitForNode && lab.isReplaced !== true)
     throw createRefusal(
       `Commits wait for ${node}, so clients could no longer write.`,
       'Add another standby, or turn off synchronous replication first.',
@@ -67,9 +67,9 @@ export function planPostgresNodeRemoval(lab: Removal): readonly Step[] {
 }
 
 /** Returns the guard steps that check that another node has every commit of the node to be removed. */
-function guardCommits(lab: Removal, database: DatabaseView): readonly Step[] {
+function guardCommits(lab: RemovalContext, database: DatabaseView): readonly Step[] {
   const { node, found } = lab;
-  const hasNeverRun = found.nodes.some((one) => one.node === node && one.state === 'created');
+  const hasNeverRun = found.nodes.some((foundNode) => foundNode.node === node && foundNode.state === 'created');
   const hasNoData = hasNeverRun || findReplica(database, node)?.kind === 'none';
   if (hasNoData) return [];
   return guardSteps('compare', {

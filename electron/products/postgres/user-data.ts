@@ -29,8 +29,8 @@ export const computeDataDigest = (operator: Operator, node: string): Promise<str
   operator.run(asPostgres(node, 'bash', '-c', digestScript));
 
 /**
- * Lists the user's tables as `DATABASE/FILE`, the form in which `pg_waldump` names them. User objects have OIDs from
- * 16384.
+ * Lists the user's tables as `DATABASE/FILE`, the form in which `pg_waldump` names them. The OIDs of user objects start
+ * at 16384.
  */
 const userTablesQuery = `SELECT d.oid || '/' || pg_relation_filenode(c.oid) FROM pg_class c, pg_database d
   WHERE datname = current_database() AND c.oid >= 16384 AND relkind = 'r' AND relname <> '${canaryTable}'`;
@@ -51,21 +51,27 @@ export async function mayHaveWrittenSinceFork(
 ): Promise<boolean> {
   const fork = replica === null ? null : await findFork(operator, replica, other);
   if (replica?.end == null || fork === null) return true;
-  const tables = await queryEachDatabase(operator, replica.node, userTablesQuery);
-  if (tables.exitCode !== 0) return true;
-  const userTables = new Set(tables.stdout.match(/\S+/g));
-  // `history` lists the replica's timelines from the oldest, and `fork.index` is the one on which the fork lies.
-  for (const [index, { number, begin }] of replica.history.entries()) {
+  const tablesResult = await queryEachDatabase(operator, replica.node, userTablesQuery);
+  if (tablesResult.exitCode !== 0) return true;
+  const userTables = new Set(tablesResult.stdout.match(/\S+/g));
+  // `history` lists the replica's timelines, the oldest first. `fork.index` points at the one on which the fork lies.
+  for (const [index, { number: timelineNumber, begin }] of replica.history.entries()) {
     // The part of this timeline after the fork.
     const from = index === fork.index ? fork.position : begin;
     const to = replica.history[index + 1]?.begin ?? replica.end;
-    if (userTables.size === 0 || index < fork.index || to <= from) continue;
-    const range = [`--timeline=${number}`, `--start=${formatWalPosition(from)}`, `--end=${formatWalPosition(to)}`];
+    const hasPartAfterFork = index >= fork.index && to > from;
+    if (userTables.size === 0 || !hasPartAfterFork) continue;
+    const rangeArgs = [
+      `--timeline=${timelineNumber}`,
+      `--start=${formatWalPosition(from)}`,
+      `--end=${formatWalPosition(to)}`,
+    ];
     const { exitCode, stdout, stderr } = await operator.attempt(
-      asPostgres(replica.node, 'bash', '-o', 'pipefail', '-c', changedTablesScript, 'bash', ...range),
+      asPostgres(replica.node, 'bash', '-o', 'pipefail', '-c', changedTablesScript, 'bash', ...rangeArgs),
     );
     const hasSearchFailed = exitCode !== 0 && !endOfWalError.test(stderr);
-    if (hasSearchFailed || stdout.split('\n').some((table) => userTables.has(table))) return true;
+    const hasChangedUserTable = stdout.split('\n').some((table) => userTables.has(table));
+    if (hasSearchFailed || hasChangedUserTable) return true;
   }
   return false;
 }
@@ -85,7 +91,7 @@ export async function hasOnlyAnalyzed(
   after: WalState | null,
 ): Promise<boolean> {
   if (before?.end == null || after?.end == null) return false;
-  const range = [
+  const rangeArgs = [
     `--timeline=${getCurrentTimeline(after)}`,
     `--start=${formatWalPosition(before.end)}`,
     `--end=${formatWalPosition(after.end)}`,
@@ -93,17 +99,23 @@ export async function hasOnlyAnalyzed(
   const resourceManagers = ['Heap', 'Heap2', 'Sequence', 'Transaction'].map((kind) => `--rmgr=${kind}`);
   const records = await tryRead(
     operator.read(
-      asPostgres(after.node, `${postgresBinFolder}/pg_waldump`, `--path=${walFolder}`, ...range, ...resourceManagers),
+      asPostgres(
+        after.node,
+        `${postgresBinFolder}/pg_waldump`,
+        `--path=${walFolder}`,
+        ...rangeArgs,
+        ...resourceManagers,
+      ),
     ),
   );
   const analyzeTransactions = new Set<string>();
   // Each match is a record that belongs to a transaction (`tx` is not 0). Besides the records of ANALYZE, such a
   // transaction may only have housekeeping records and its end.
-  for (const [line, id = ''] of records?.matchAll(/^rmgr: .*?tx: +([1-9]\d*),.*/gm) ?? []) {
-    if (analyzeRecord.test(line)) analyzeTransactions.add(id);
+  for (const [line, transactionId = ''] of records?.matchAll(/^rmgr: .*?tx: +([1-9]\d*),.*/gm) ?? []) {
+    if (analyzeRecord.test(line)) analyzeTransactions.add(transactionId);
     else {
       const isHousekeepingOrEnd = /desc: (?:COMMIT |ABORT |INVALIDATION|PRUNE)/.test(line);
-      if (!analyzeTransactions.has(id) || !isHousekeepingOrEnd) return false;
+      if (!analyzeTransactions.has(transactionId) || !isHousekeepingOrEnd) return false;
     }
   }
   return analyzeTransactions.size > 0;

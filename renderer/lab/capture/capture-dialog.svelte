@@ -19,35 +19,36 @@
    * and sees the equivalent command line.
    */
   interface Props {
-    /** The initial values of the fields. */
-    asked: CaptureRequest;
+    preset: CaptureRequest;
   }
-  let { asked }: Props = $props();
+  let { preset }: Props = $props();
 
   const words = captureWords.form;
   const lab = getLab();
   const captures = getCapture();
   const id = $props.id();
   const allNodeNames = $derived((lab.liveView?.nodes ?? []).map(({ name }) => name));
-  const initial = untrack(() => ({ ...asked, nodes: asked.nodes.length > 0 ? asked.nodes : allNodeNames }));
+  const initial = untrack(() => ({ ...preset, nodes: preset.nodes.length > 0 ? preset.nodes : allNodeNames }));
 
   let selectedNodes = $state([...initial.nodes]);
   let isOnlyBetweenNodes = $state(initial.link === true);
   let network = $state(initial.network ?? null);
   let filter = $state(initial.filter ?? '');
   /** The requested duration if the list offers it, and otherwise the default. */
-  let seconds = $state(words.durations.find(([one]) => one === initial.seconds)?.[0] ?? captureLimits.seconds.usual);
+  let seconds = $state(
+    words.durations.find(([offeredSeconds]) => offeredSeconds === initial.seconds)?.[0] ?? captureLimits.seconds.usual,
+  );
   let isStarting = $state(false);
   let error = $state.raw<WireError | null>(null);
   let filterField = $state<HTMLElement | null>(null);
   const closeAborter = new AbortController();
   onDestroy(() => closeAborter.abort());
 
-  const nodes = $derived(allNodeNames.filter((name) => selectedNodes.includes(name)));
+  const orderedNodes = $derived(allNodeNames.filter((name) => selectedNodes.includes(name)));
   const request = $derived<CaptureRequest>({
-    // An empty list means all nodes. Up to two nodes are always named.
-    nodes: nodes.length === allNodeNames.length && nodes.length > 2 ? [] : nodes,
-    ...(isOnlyBetweenNodes && nodes.length > 1 ? { link: isOnlyBetweenNodes } : {}),
+    // An empty list means all nodes. One or two nodes are always named, even if the lab has no others.
+    nodes: orderedNodes.length === allNodeNames.length && orderedNodes.length > 2 ? [] : orderedNodes,
+    ...(isOnlyBetweenNodes && orderedNodes.length > 1 ? { link: isOnlyBetweenNodes } : {}),
     ...(network === null ? {} : { network }),
     ...(filter.trim() === '' ? {} : { filter: filter.trim() }),
     seconds,
@@ -57,7 +58,7 @@
 
   async function start(event: SubmitEvent): Promise<void> {
     event.preventDefault();
-    if (isStarting || nodes.length === 0) return;
+    if (isStarting || orderedNodes.length === 0) return;
     [isStarting, error] = [true, null];
     try {
       await lab.client.call('capture.start', { lab: lab.name, ...request }, closeAborter.signal);
@@ -72,7 +73,7 @@
 
 <Dialog open title={words.title} width={560} onClose={close} focus={() => filterField}>
   <form {id} onsubmit={start}>
-    <Field title={words.nodes} error={nodes.length === 0 ? words.noNode : undefined}>
+    <Field title={words.nodes} error={orderedNodes.length === 0 ? words.noNode : undefined}>
       {#snippet control({ describedBy })}
         <div class="nodes" role="group" aria-label={words.nodes} aria-describedby={describedBy}>
           {#each allNodeNames as name (name)}
@@ -80,7 +81,7 @@
           {/each}
         </div>
         <label>
-          <input type="checkbox" disabled={nodes.length < 2} bind:checked={isOnlyBetweenNodes} />{words.link}
+          <input type="checkbox" disabled={orderedNodes.length < 2} bind:checked={isOnlyBetweenNodes} />{words.link}
         </label>
       {/snippet}
     </Field>
@@ -114,19 +115,19 @@
         </select>
       {/snippet}
     </Field>
-    {#if nodes.length > 0}<CommandLine command={formatShellLine(buildCaptureArgv(lab.name, request))} />{/if}
+    {#if orderedNodes.length > 0}<CommandLine command={formatShellLine(buildCaptureArgv(lab.name, request))} />{/if}
     <div role="status">
       {#if isStarting}
         <p class="row sub"><Mark kind="run" size={14} /><span class="cut">{captures.startProgress}</span></p>
       {:else if error !== null && error.field !== 'filter'}
-        <p class="c-danger"><RichText advice text={[error.message, error.fix ?? ''].join(' ').trim()} /></p>
+        <p class="c-danger"><RichText isAdvice text={[error.message, error.fix ?? ''].join(' ').trim()} /></p>
         {#if error.detail}<pre class="listing">{error.detail}</pre>{/if}
       {:else if previousPacketCount > 0}<p class="sub">{words.replaces}</p>{/if}
     </div>
   </form>
   {#snippet actions()}
     <Button onclick={close}>{words.cancel}</Button>
-    <Button kind="primary" type="submit" form={id} busy={isStarting} disabled={nodes.length === 0}>
+    <Button kind="primary" type="submit" form={id} busy={isStarting} disabled={orderedNodes.length === 0}>
       {words.start}
     </Button>
   {/snippet}

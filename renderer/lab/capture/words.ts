@@ -4,8 +4,8 @@ import { formatCountWithNoun, formatPreciseDuration } from '../../lib/format.ts'
 import { trafficWords } from '../../lib/words/traffic.ts';
 
 /** Formats the seconds since the first packet, e.g. `4.7295`. */
-export const formatSinceFirstPacket = (micros: number, first: number | null): string =>
-  ((micros - (first ?? micros)) / 1e6).toFixed(4);
+export const formatSinceFirstPacket = (micros: number, firstPacketMicros: number | null): string =>
+  ((micros - (firstPacketMicros ?? micros)) / 1e6).toFixed(4);
 
 /** Formats the time between two messages, e.g. `+0.3 ms` or `+1.03 s`. */
 export function formatMessageGap(micros: number): string {

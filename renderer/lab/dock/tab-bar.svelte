@@ -22,37 +22,34 @@
   interface Props {
     dock: DockState;
     isShown: (id: string) => boolean;
-    /** Shows a tab. With `focus`, its shell is focused too. */
-    onShow: (id: string, focus?: boolean) => void;
+    /** Shows a tab. With `focusesShell`, its shell is focused too. */
+    onShow: (id: string, focusesShell?: boolean) => void;
     /** A button after the tabs. */
     children: Snippet;
   }
   let { dock, isShown, onShow, children }: Props = $props();
 
-  /**
-   * The width that each element needs, in CSS pixels. `named` and `icons` are the widths of a fixed tab with and
-   * without its title. `button` is the button after the tabs, and `more` that of the overflow menu.
-   */
+  /** The width that each element needs, in CSS pixels. */
   const widthsPx = { shell: 112, named: 112, icons: 40, button: 92, more: 48 } as const;
-  const icons: Readonly<Record<string, typeof List>> = {
+  const fixedTabIcons: Readonly<Record<string, typeof List>> = {
     recorder: ChartNoAxesGantt,
     history: List,
     trace: Route,
     capture: Radar,
   };
-  let width = $state(Infinity);
+  let barWidthPx = $state(Infinity);
 
   const tabs = $derived(dock.tabs);
   const fixedTabIds = $derived(listFixedTabs(tabs));
-  const ids = $derived(listTabIds(tabs));
+  const tabIds = $derived(listTabIds(tabs));
   /**
    * Whether the fixed tabs show their titles. When space is short, the titles go first. If that is not enough, shells
    * move to the overflow menu.
    */
   const showsFixedTitles = $derived(
-    tabs.shells.length * widthsPx.shell + fixedTabIds.length * widthsPx.named + widthsPx.button <= width,
+    tabs.shells.length * widthsPx.shell + fixedTabIds.length * widthsPx.named + widthsPx.button <= barWidthPx,
   );
-  const shellSpacePx = $derived(width - fixedTabIds.length * widthsPx.icons - widthsPx.button);
+  const shellSpacePx = $derived(barWidthPx - fixedTabIds.length * widthsPx.icons - widthsPx.button);
   const allShellsFit = $derived(tabs.shells.length * widthsPx.shell <= shellSpacePx);
   const maxShellTabs = $derived(
     Math.floor((allShellsFit ? shellSpacePx : shellSpacePx - widthsPx.more) / widthsPx.shell),
@@ -69,7 +66,7 @@
       })),
   );
 
-  function goTo(id: string | undefined): void {
+  function showAndFocusTab(id: string | undefined): void {
     if (id === undefined) return;
     onShow(id);
     void tick().then(() => document.getElementById(`tab-${id}`)?.focus());
@@ -85,8 +82,8 @@
     const shortcut = findShortcut('tab', event);
     const step = event.key === 'ArrowRight' ? 1 : -1;
     if (shortcut === 'move') dock.move(id, step);
-    else if (shortcut === 'neighbour') goTo(ids.at((ids.indexOf(id) + step) % ids.length));
-    else if (shortcut === 'ends') goTo(ids.at(event.key === 'Home' ? 0 : -1));
+    else if (shortcut === 'neighbour') showAndFocusTab(tabIds.at((tabIds.indexOf(id) + step) % tabIds.length));
+    else if (shortcut === 'ends') showAndFocusTab(tabIds.at(event.key === 'Home' ? 0 : -1));
     else if (shortcut === 'close' && dock.sessions.has(id)) void dock.close(id);
     else if (shortcut === 'enter') onShow(id, true);
     else return;
@@ -95,44 +92,48 @@
   }
 </script>
 
-<div class="bar" bind:clientWidth={width}>
+<div class="bar" bind:clientWidth={barWidthPx}>
   <div class="list" role="tablist" aria-label={words.name}>
     {#each [...fittingShellKeys, ...fixedTabIds] as id (id)}
       {@const session = dock.sessions.get(id)}
-      {@const shown = isShown(id)}
+      {@const isTabShown = isShown(id)}
+      <!-- The dock can be split in two. The tab in its left half counts as the selected one. -->
+      {@const isSelected = id === tabs.left}
       {@const title = getTabTitle(tabs, id)}
-      <!-- Empty unless the tab is a shell that is not connected. -->
-      {@const abnormalState =
-        session === undefined || session.state === 'open' || session.state === 'opening' ? '' : session.state}
-      {@const shellIcon = abnormalState === '' ? SquareTerminal : Unplug}
+      <!-- Null unless the tab is a shell that is not connected. -->
+      {@const disconnectedState =
+        session === undefined || session.state === 'open' || session.state === 'opening' ? null : session.state}
+      {@const shellIcon = disconnectedState === null ? SquareTerminal : Unplug}
+      {@const customShellTitle = session?.title === session?.node ? null : session?.title}
       <div
         class="tab"
         class:shell={session !== undefined}
-        class:on={shown}
+        class:on={isTabShown}
         class:broadcast={dock.isBroadcasting && session !== undefined}
         role="presentation"
       >
         <button
           id="tab-{id}"
           role="tab"
-          aria-selected={id === tabs.left}
+          aria-selected={isSelected}
           aria-controls="panel-{id}"
-          tabindex={id === tabs.left ? 0 : -1}
-          title={[title, abnormalState, session?.title === session?.node ? '' : session?.title]
-            .filter(Boolean)
-            .join(' · ')}
+          tabindex={isSelected ? 0 : -1}
+          title={[title, disconnectedState, customShellTitle].filter(Boolean).join(' · ')}
           onclick={() => onShow(id, true)}
           onauxclick={(event) => closeOnMiddleClick(event, id)}
           onkeydown={(event) => onkeydown(event, id)}
         >
-          <Icon icon={session !== undefined ? shellIcon : (icons[id] ?? FileText)} size={14} />
-          <span class={session !== undefined || showsFixedTitles ? 'cut' : 'unseen'} class:dim={abnormalState !== ''}>
+          <Icon icon={session !== undefined ? shellIcon : (fixedTabIcons[id] ?? FileText)} size={14} />
+          <span
+            class={session !== undefined || showsFixedTitles ? 'cut' : 'unseen'}
+            class:dim={disconnectedState !== null}
+          >
             {title}
           </span>
           {#if session?.hasUnseenOutput}<i class="dot"></i><span class="unseen">{words.newOutput}</span>{/if}
-          {#if abnormalState !== ''}<span class="unseen">{abnormalState}</span>{/if}
+          {#if disconnectedState !== null}<span class="unseen">{disconnectedState}</span>{/if}
         </button>
-        {#if session !== undefined && shown}
+        {#if session !== undefined && isTabShown}
           <button
             class="close"
             tabindex="-1"

@@ -15,27 +15,28 @@ interface FirstStepsDependencies {
  * The state of the three steps that the user's first lab suggests: inspect the cluster, break a node, and repair it.
  */
 export class FirstStepsState {
-  #isFirst = $state(false);
+  #isFirstLab = $state(false);
   #hasTypedCommand = $state(false);
   #hasOpenedShell = false;
-  readonly #hasBroken = $derived.by(() => wasAnyNodeBroken(this.lab.events));
+  readonly #hasBrokenNode = $derived.by(() => wasAnyNodeBroken(this.lab.events));
 
   constructor(
     private readonly lab: LabState,
     private readonly dependencies: FirstStepsDependencies,
     private readonly storage: Storage,
   ) {
-    this.#isFirst = isFirstLab(storage, lab.name);
+    this.#isFirstLab = isFirstLab(storage, lab.name);
   }
 
   /**
    * The steps are shown only in the user's first lab, while that lab exists and has a formed cluster with a database.
    */
   get isShown(): boolean {
-    const { liveView, end } = this.lab;
+    const { liveView } = this.lab;
+    const hasLabEnded = this.lab.end !== null;
     return (
-      this.#isFirst &&
-      end === null &&
+      this.#isFirstLab &&
+      !hasLabEnded &&
       liveView !== null &&
       liveView.databases.length > 0 &&
       !isClusterUnformed(liveView)
@@ -51,7 +52,7 @@ export class FirstStepsState {
   };
 
   dismiss(): void {
-    this.#isFirst = false;
+    this.#isFirstLab = false;
     dismissFirstLab(this.storage);
   }
 
@@ -60,7 +61,7 @@ export class FirstStepsState {
     return this.lab.recipe?.console[0] ?? '';
   }
 
-  /** Types `command` into a shell, and leaves it to the user to press Enter. */
+  /** Types `inspectCommand` into a shell, and leaves it to the user to press Enter. */
   typeCommand(): void {
     const node = this.lab.liveView === null ? null : chooseFirstShellNode(this.lab.liveView);
     if (node === null) return;
@@ -86,6 +87,10 @@ export class FirstStepsState {
 
   /** Which of the steps are done. */
   get done(): { readonly look: boolean; readonly break: boolean; readonly repair: boolean } {
-    return { look: this.#hasTypedCommand, break: this.#hasBroken, repair: this.#hasBroken && this.repair === null };
+    return {
+      look: this.#hasTypedCommand,
+      break: this.#hasBrokenNode,
+      repair: this.#hasBrokenNode && this.repair === null,
+    };
   }
 }

@@ -10,13 +10,12 @@ import type { StatusLine } from './status-line.ts';
  */
 const pollIntervalsMs = { quick: 200, usual: 1000, calm: 2000 } as const;
 
-/**
- * How long after a change the faster intervals apply:
- * - `quick`: until then, polling is quick.
- * - `whileNotWorking`: until then, polling stays quick if the server neither leads nor follows.
- * - `calm`: until then, polling has the usual interval; afterwards it has the calm one.
- */
-const afterChangeMs = { quick: 3000, whileNotWorking: 20_000, calm: 15_000 } as const;
+/** How long polling stays quick after a change. */
+const quickPeriodMs = 3000;
+/** The same for a server that neither leads nor follows. */
+const quickPeriodIfNotWorkingMs = 20_000;
+/** How long after a change the polling of a working server becomes calm. */
+const calmAfterMs = 15_000;
 
 /** The clock, the query and the callbacks of a `StatusSource`. */
 export interface StatusSourceOptions {
@@ -30,10 +29,10 @@ export interface StatusSourceOptions {
    */
   readonly getRoundOffset: () => number;
   /**
-   * Called after each poll with what has changed. `roles`: the other nodes' reports have probably changed too.
-   * `details`: only other fields have changed.
+   * Called after each poll with what has changed: `roles` (then the other nodes' reports have probably changed too),
+   * only `details`, or nothing (null).
    */
-  readonly onResponse: (news: 'roles' | 'details' | null) => void;
+  readonly onResponse: (change: 'roles' | 'details' | null) => void;
 }
 
 const isWorking = (status: StatusLine | null): boolean =>
@@ -63,9 +62,14 @@ export class StatusSource extends PolledSource {
     void this.poll();
   }
 
-  /** A timeout is not conclusive at first: on a busy machine, the next response may arrive in time. */
+  /**
+   * Whether the source has responded or timed out. An early timeout does not count: on a busy machine, the next
+   * response may arrive in time.
+   */
   override get settled(): boolean {
-    return !this.asking && !(this.failure?.hasTimedOut === true && this.mayBeSlow);
+    if (this.asking) return false;
+    const isEarlyTimeout = this.failure?.hasTimedOut === true && this.mayBeSlow;
+    return !isEarlyTimeout;
   }
 
   get isBusy(): boolean {
@@ -145,11 +149,12 @@ export class StatusSource extends PolledSource {
     const sinceChangeMs = now() - this.#changedAt;
     const isNotWorking = !this.answers || !isWorking(this.status);
     const isQuick =
-      (this.#hasSeenChange && sinceChangeMs < afterChangeMs.quick) ||
-      (isNotWorking && sinceChangeMs < afterChangeMs.whileNotWorking);
+      (this.#hasSeenChange && sinceChangeMs < quickPeriodMs) ||
+      (isNotWorking && sinceChangeMs < quickPeriodIfNotWorkingMs);
     // Scale with the script's duration: on a busy machine, quick polls would slow down the server that they observe.
     if (isQuick) return Math.min(pollIntervalsMs.usual, Math.max(pollIntervalsMs.quick, 4 * this.#lastDurationMs));
-    if (isNotWorking || (this.#hasSeenChange && sinceChangeMs < afterChangeMs.calm)) return pollIntervalsMs.usual;
+    const hasChangedRecently = this.#hasSeenChange && sinceChangeMs < calmAfterMs;
+    if (isNotWorking || hasChangedRecently) return pollIntervalsMs.usual;
     // Stagger the nodes within the calm interval. The first node that reports a new leader wakes the others.
     const offsetMs = Math.round(getRoundOffset() * pollIntervalsMs.calm);
     const untilNextTurnMs = pollIntervalsMs.calm - ((now() + offsetMs) % pollIntervalsMs.calm);

@@ -6,14 +6,14 @@ import { guardSteps } from './guard.ts';
 import type { RemovalRequest } from '../lab.ts';
 
 /**
- * Builds the guard step that runs before a node is removed or reset, for the quorum-based databases of any recipe. Only
- * a server that belongs to another cluster can have writes that the majority lacks. Recipes guard their other databases
- * themselves, because they can compare those replicas.
+ * Builds the guard step that runs before a node is removed or reset, for the quorum-based databases of any recipe. In
+ * such a database, a majority has every committed write. So erasing a replica only loses data if it is *foreign*, i.e.
+ * belongs to another cluster. Recipes guard their other databases themselves.
  */
 export function foreignVoterGuardSteps(lab: Pick<LabContext, 'request' | 'view'> & RemovalRequest): readonly Step[] {
   const { view, node } = lab;
   const changes = (view?.databases ?? [])
-    .filter((database) => listForeignReplicas(database).some((one) => one.node === node))
+    .filter((database) => listForeignReplicas(database).some((replica) => replica.node === node))
     .map((database) => ({ does: 'erase', database, node }) as const);
   return guardSteps(`foreign:${node}`, {
     changes,

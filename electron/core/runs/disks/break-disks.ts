@@ -33,29 +33,30 @@ export interface DiskFaultRequest {
  */
 export function requireFaultableDisk(
   { info, disk }: Pick<Recipe, 'info' | 'disk'>,
-  request: LabRequest,
+  labRequest: LabRequest,
   { is: faultKind }: DiskFault,
 ): DiskSpec {
-  const refusal = (message: string, fix?: string) =>
+  const createRefusal = (message: string, fix?: string) =>
     new LabError('input/invalid', message, { field: 'lab', ...(fix && { fix }) });
-  // A virtual machine that is killed loses its page cache, so it needs no fault injection.
-  if (faultKind === 'power' && usesVirtualMachines(request)) return disk ?? { parts: [] };
+  // A virtual machine that is killed loses its page cache, so it needs no fault injection, and an empty description is
+  // enough.
+  if (faultKind === 'power' && usesVirtualMachines(labRequest)) return disk ?? { parts: [] };
   if (disk === undefined)
-    throw refusal(
+    throw createRefusal(
       `The recipe ${info.kind} does not say where its servers keep their data.`,
       'Give a database `data` in recipe.yaml.',
     );
   // A wipe only needs the data folders. The other faults are injected into the program that writes the data.
   if (faultKind === 'wipe') return disk;
   if (!supportsDiskFaults(disk))
-    throw refusal(
+    throw createRefusal(
       `This fault would not be real for ${info.title}: ${disk.whyNotReal ?? 'its recipe does not name the program that writes the data (`writtenBy`)'}.`,
       faultKind === 'power' ? 'In a lab of virtual machines (`--vm`), each kill is a power failure.' : undefined,
     );
-  if (!hasDiskFaults(request))
-    throw refusal(
-      `${request.name} was deployed without the setting ${diskFaultsKey}, which makes each write slower.`,
-      `Deploy a lab with it, on Home or with \`quorate deploy ${request.recipe} --set ${diskFaultsKey}=true\``,
+  if (!hasDiskFaults(labRequest))
+    throw createRefusal(
+      `${labRequest.name} was deployed without the setting ${diskFaultsKey}, which makes each write slower.`,
+      `Deploy a lab with it, on Home or with \`quorate deploy ${labRequest.recipe} --set ${diskFaultsKey}=true\``,
     );
   return disk;
 }
@@ -70,21 +71,21 @@ export async function buildDiskFaultSteps(
   lab: string,
   { nodes, fault, force }: DiskFaultRequest,
 ): Promise<readonly Step[]> {
-  const found = await deps.labs.find(lab);
-  const request = readLabRequest(lab, found);
-  const disk = requireFaultableDisk(getLabRecipe(deps.recipes, request, found), request, fault);
+  const resources = await deps.labs.find(lab);
+  const labRequest = readLabRequest(lab, resources);
+  const disk = requireFaultableDisk(getLabRecipe(deps.recipes, labRequest, resources), labRequest, fault);
   const targets = nodes.map((name) => {
-    const node = found.nodes.find((one) => one.node === name);
-    if (node === undefined) throw unknownNode(lab, name, found.nodes);
+    const node = resources.nodes.find((one) => one.node === name);
+    if (node === undefined) throw unknownNode(lab, name, resources.nodes);
     return node;
   });
-  if (fault.is === 'power') return [powerStep(deps, targets, usesVirtualMachines(request))];
+  if (fault.is === 'power') return [powerStep(deps, targets, usesVirtualMachines(labRequest))];
   for (const { node, state, labels } of targets) {
     if (getAuxiliaryRole(labels) !== null)
       throw new LabError('input/invalid', `${node} stores no data.`, { field: 'node' });
     if (state !== 'running') throw new LabError('input/invalid', `${node} is not running.`, { field: 'node' });
   }
-  const isWipe = fault.is !== 'bad';
+  const isWipe = fault.is !== 'bad'; // `power` was handled above.
   if (isWipe) return buildWipeSteps(await readLab(deps, lab), disk, nodes, force === true);
   if (formatDiskFaultArgs(fault).length === 0)
     throw new LabError('input/invalid', 'No fault of the disk is named.', { field: 'fault' });
@@ -94,12 +95,11 @@ export async function buildDiskFaultSteps(
 }
 
 /**
- * The step that simulates a power cut. It kills the nodes, and leaves a marker file in each container, which makes the
- * node discard its unsynced writes when its servers start again. Nodes that had already stopped are skipped, since they
- * had time to write everything.
- * @param isVm whether the nodes are virtual machines, which need no marker
+ * The step that simulates a power cut. It kills the nodes, and leaves a marker file in each container. The marker makes
+ * the node discard its unsynced writes when its servers start again. Virtual machines need no marker. Nodes that had
+ * already stopped are skipped, since they had time to write everything.
  */
-function powerStep({ engine }: RunsDeps, targets: readonly FoundNode[], isVm: boolean): Step {
+function powerStep({ engine }: RunsDeps, targets: readonly FoundNode[], areVirtualMachines: boolean): Step {
   const runningOrPaused = targets.filter(({ state }) => state === 'running' || state === 'paused');
   return {
     kind: 'work',
@@ -113,7 +113,7 @@ function powerStep({ engine }: RunsDeps, targets: readonly FoundNode[], isVm: bo
         for (const line of fillNodeCommandTemplates(engine.traits.lines.actions, 'kill', name, []))
           onCommand(line, killing);
         await killing;
-        if (!isVm && getAuxiliaryRole(labels) === null)
+        if (!areVirtualMachines && getAuxiliaryRole(labels) === null)
           await engine.copyInto(id, [{ path: diskFaultFiles.power, content: randomUUID(), mode: 0o644 }]);
       });
       await waitForAll(powerCuts);

@@ -35,10 +35,11 @@ const historyStates: Readonly<Record<RunState, HistoryState>> = {
 export function recordRunInHistory(history: CommandHistory, engine: Pick<Engine, 'list'>, run: LiveRun): void {
   // Do not record the snapshots that a walkthrough takes automatically for its steps.
   if (run.kind === 'take-snapshot' && parseSnapshotStep(run.view().snapshot ?? '') !== null) return;
-  const isGone = async () => {
+  const isLabGone = async () => {
     // If the engine does not respond, assume that the lab still exists.
     const found = await engine.list(run.lab).catch(() => null);
-    return found !== null && found.nodes.length + found.networks.length + found.missing.length === 0;
+    const hasEngineResponded = found !== null && found.missing.length === 0;
+    return hasEngineResponded && found.nodes.length + found.networks.length === 0;
   };
   let hasFailed = false;
   run.watch((view) => {
@@ -51,10 +52,10 @@ export function recordRunInHistory(history: CommandHistory, engine: Pick<Engine,
     if (view.state !== 'undoing' && view.state !== 'undone')
       hasFailed = view.error !== undefined && !view.error.code.startsWith('input/');
     // Record a failed remedy, so that the lab's warnings can take the failure into account.
-    const repair =
+    const failedRepairField =
       hasFailed && run.equivalentRemedy !== undefined ? { failedRepair: getRepairKey(run.equivalentRemedy) } : {};
-    history.store(view.lab, { ...toHistoryEntry(view, singleRowStepIds), ...repair });
-    if (view.state === 'undone') history.forget(view.lab, isGone);
+    history.store(view.lab, { ...toHistoryEntry(view, singleRowStepIds), ...failedRepairField });
+    if (view.state === 'undone') history.forget(view.lab, isLabGone);
   });
 }
 
@@ -62,7 +63,7 @@ function toHistoryEntry(view: RunView, singleRowStepIds: readonly string[]): His
   const { id, kind, title, state, startedAt, endedAt, error, steps } = view;
   const rows = steps.flatMap((step) => toStepRows(step, singleRowStepIds.includes(step.id)));
   const errorField = error === undefined ? {} : { error: error.message };
-  const sorted = rows.toSorted((a, b) => a.startedAt - b.startedAt);
+  const sortedRows = rows.toSorted((a, b) => a.startedAt - b.startedAt);
   return {
     id,
     kind: toPublicRunKind(kind),
@@ -71,7 +72,7 @@ function toHistoryEntry(view: RunView, singleRowStepIds: readonly string[]): His
     startedAt,
     endedAt,
     ...errorField,
-    rows: sorted,
+    rows: sortedRows,
   };
 }
 
@@ -85,7 +86,8 @@ function toStepRows({ commands }: StepView, isSingleRow: boolean): readonly Hist
   if (!isSingleRow || first === undefined) return rows;
   const { state } = rows.find((row) => row.state !== 'done') ?? first;
   const endTimes = rows.map(({ endedAt }) => endedAt).filter((at) => at !== null);
-  const endedAt = endTimes.length < rows.length ? null : Math.max(...endTimes);
+  const haveAllEnded = endTimes.length === rows.length;
+  const endedAt = haveAllEnded ? Math.max(...endTimes) : null;
   return [{ ...first, lines: rows.flatMap(({ lines }) => lines), state, endedAt }];
 }
 

@@ -15,12 +15,13 @@ type SnapshotEngine = Pick<Engines, 'snapshots'>;
 export const isProofSnapshot = ({ record }: FoundSnapshot): boolean => parseSnapshotRecord(record)?.proof !== undefined;
 
 /**
- * Whether `quorate finish` must restore this snapshot. It must if a restore was interrupted. It also must for a proof
- * by an earlier release, because such a proof did not record its kills, and so cannot be undone in any other way.
+ * Whether `quorate finish` must restore this snapshot. It must if a restore was interrupted, or if the snapshot belongs
+ * to a proof that did not record its kills, as in earlier releases. Nothing else can undo such a proof.
  */
 export const needsSnapshotRestore = ({ record, underWay }: FoundSnapshot): boolean => {
   const proof = parseSnapshotRecord(record)?.proof;
-  return underWay === 'restore' || (proof !== undefined && proof.notesKills !== true);
+  const hasUnrecordedKills = proof !== undefined && proof.notesKills !== true;
+  return underWay === 'restore' || hasUnrecordedKills;
 };
 
 /**
@@ -31,21 +32,22 @@ export async function findOpenProof(engine: SnapshotEngine, lab: string): Promis
   const snapshot = (await engine.snapshots.list(lab, { onlyRecords: true })).find(isProofSnapshot);
   const { proof, takenAt = 0 } = parseSnapshotRecord(snapshot?.record ?? null) ?? {};
   if (snapshot === undefined || proof === undefined) return null;
-  const open = { snapshot: snapshot.name, restores: needsSnapshotRestore(snapshot) };
-  if (proof.host !== hostname()) return { ...open, state: 'elsewhere' };
+  const openProof = { snapshot: snapshot.name, restores: needsSnapshotRestore(snapshot) };
+  const isOnOtherComputer = proof.host !== hostname();
+  if (isOnOtherComputer) return { ...openProof, state: 'elsewhere' };
   const isAlive = proof.pid !== process.pid && isOwnerRunning({ ...proof, at: takenAt });
-  return { ...open, state: isAlive ? 'running' : 'interrupted' };
+  return { ...openProof, state: isAlive ? 'running' : 'interrupted' };
 }
 
 /**
  * Refuses a change while a proof is unfinished. Ending a proof can restore its snapshot, which would discard the
  * change.
- * @param only pass `running` to allow an interrupted proof, as `quorate finish` does, since it ends that proof
+ * @param onlyInState `quorate finish` passes `running`, because it ends an interrupted proof itself
  * @throws LabError 'lab/busy'
  */
-export async function refuseDuringProof(engine: SnapshotEngine, lab: string, only?: 'running'): Promise<void> {
+export async function refuseDuringProof(engine: SnapshotEngine, lab: string, onlyInState?: 'running'): Promise<void> {
   const proof = await findOpenProof(engine, lab);
-  if (proof === null || (only !== undefined && proof.state !== only)) return;
+  if (proof === null || (onlyInState !== undefined && proof.state !== onlyInState)) return;
   const { message, fix } = describeOpenProof(lab, proof);
   throw new LabError('lab/busy', message, { fix });
 }

@@ -35,9 +35,9 @@ export class TrialDisks {
     await stage.run(guards);
     // Any disk fault can make a server exit, so record the nodes as broken.
     for (const node of nodes) await trial.faults.prepareNodeFault(node);
-    const { disks = [], wiped = [] } = trial.record;
-    if (fault.is === 'bad') await trial.updateRecord({ disks: [...disks, ...nodes] });
-    if (fault.is === 'wipe') await trial.updateRecord({ wiped: [...wiped, ...nodes] });
+    const { disks: badDiskNodes = [], wiped: wipedNodes = [] } = trial.record;
+    if (fault.is === 'bad') await trial.updateRecord({ disks: [...badDiskNodes, ...nodes] });
+    if (fault.is === 'wipe') await trial.updateRecord({ wiped: [...wipedNodes, ...nodes] });
     const startedAt = Date.now();
     const faultSteps = steps.filter((step) => !guards.includes(step));
     // With `whole`, a cancellation does not interrupt the steps.
@@ -54,12 +54,12 @@ export class TrialDisks {
   /** Ends the persistent disk faults (slow, full, errors). @throws LabError */
   async heal(): Promise<void> {
     const { stage, trial } = this;
-    const { disks = [] } = trial.record;
-    if (disks.length === 0) return;
-    await stage.runStep('disks', `Heal the disk of ${formatList([...new Set(disks)])}`, () =>
-      healDisks(trial.deps, trial.name, disks),
+    const { disks: badDiskNodes = [] } = trial.record;
+    if (badDiskNodes.length === 0) return;
+    await stage.runStep('disks', `Heal the disk of ${formatList([...new Set(badDiskNodes)])}`, () =>
+      healDisks(trial.deps, trial.name, badDiskNodes),
     );
-    for (const node of disks) trial.timeline.recordDiskFaultEnd(node, 'bad');
+    for (const node of badDiskNodes) trial.timeline.recordDiskFaultEnd(node, 'bad');
     await trial.updateRecord({ disks: [] });
   }
 
@@ -76,7 +76,7 @@ export class TrialDisks {
       }
       await trial.trackReplacedContainers();
       trial.timeline.recordDiskFaultEnd(node, 'wipe');
-      await trial.updateRecord({ wiped: trial.record.wiped?.filter((one) => one !== node) ?? [] });
+      await trial.updateRecord({ wiped: trial.record.wiped?.filter((wipedNode) => wipedNode !== node) ?? [] });
     }
   }
 }

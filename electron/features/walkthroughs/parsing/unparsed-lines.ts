@@ -20,47 +20,49 @@ const commandFencePattern =
 
 /**
  * Reports every line of a walkthrough that looks like a check, a command's fence or a step heading, but was not parsed
- * as one. A check is a list item with a checkbox and a condition in backticks, which Quorate tests against the lab.
- * The syntax tree only tells which lines are fenced or hidden. The raw text of the lines is then scanned, so that such
- * lines are found wherever they are.
+ * as one. A check is a list item with a checkbox and a condition in backticks, which Quorate tests against the lab. The
+ * raw text is scanned, so that such lines are found wherever they are. The syntax tree only tells which lines are in a
+ * fence or can be ignored.
  */
 export function reportUnparsedLines({ markdown, boxes, problems }: ParseContext): void {
-  const { lines, nodes } = markdown;
-  // By line number. `hidden` lines are skipped: comments, the front matter, and fences with examples of Markdown.
-  // `fenced` lines are in any other fence.
-  const lineKinds = new Map<number, 'hidden' | 'fenced'>();
-  for (const node of nodes) {
+  const { lines, nodes: syntaxNodes } = markdown;
+  // By line number. Comments, the front matter, and fences with examples of Markdown are `ignored`. Lines in any other
+  // fence are `fenced`.
+  const lineKinds = new Map<number, 'ignored' | 'fenced'>();
+  for (const node of syntaxNodes) {
     const { start = { line: 1, column: 1 }, end = start } = node.position ?? {};
     const isFenced = node.type === 'code' && /^[`~]{3}/.test(lines[start.line - 1]?.slice(start.column - 1) ?? '');
     const isComment = node.type === 'html' && stripHiddenHtml(node.value).trim() === '' && start.column === 1;
     const isExample = isFenced && /^(?:md|markdown)$/i.test(node.lang ?? '');
-    if (!isFenced && !isComment && node.type !== 'yaml') continue;
+    const isFrontMatter = node.type === 'yaml';
+    if (!isFenced && !isComment && !isFrontMatter) continue;
     for (let line = start.line; line <= end.line; line += 1)
-      lineKinds.set(line, isFenced && !isExample ? 'fenced' : 'hidden');
+      lineKinds.set(line, isFenced && !isExample ? 'fenced' : 'ignored');
   }
   for (const [index, rawLine] of lines.entries()) {
-    const at = { line: index + 1, column: 1 };
-    const kind = lineKinds.get(at.line);
-    const wasCheckboxParsed = boxes.has(at.line);
-    if (kind === 'hidden' || wasCheckboxParsed) continue;
+    const position = { line: index + 1, column: 1 };
+    const kind = lineKinds.get(position.line);
+    const wasCheckboxParsed = boxes.has(position.line);
+    if (kind === 'ignored' || wasCheckboxParsed) continue;
     const line = stripHiddenHtml(rawLine);
     const hasCondition = [...line.matchAll(/`([^`]+)`/g)].some(([, code = '']) => looksLikeCondition(code));
-    const hasBox = checkboxPattern.test(line.replaceAll(/`[^`]*`/g, ''));
+    const hasCheckbox = checkboxPattern.test(line.replaceAll(/`[^`]*`/g, ''));
     const endsInCode = /`\s*$/.test(line);
-    const fix = 'A check is an item of a list, which begins with `- [ ] `.';
+    const checkFix = 'A check is an item of a list, which begins with `- [ ] `.';
     if (kind === 'fenced') {
-      if (hasBox && hasCondition) problems.warn(at, 'This check is inside a fence, so it is only shown.');
+      if (hasCheckbox && hasCondition) problems.warn(position, 'This check is inside a fence, so it is only shown.');
     } else if (commandFencePattern.test(line))
       problems.add(
-        at,
+        position,
         'This is not read as the start of a command.',
         'A fence is a line of its own that begins with three backticks, and is not indented outside of a list.',
       );
     else if (leadingCheckboxPattern.test(line) && (hasCondition || endsInCode))
-      problems.add(at, 'This is not read as a check.', fix);
-    else if (hasBox && hasCondition) problems.add(at, 'This box is not at the start of a list item.', fix);
+      problems.add(position, 'This is not read as a check.', checkFix);
+    else if (hasCheckbox && hasCondition)
+      problems.add(position, 'This box is not at the start of a list item.', checkFix);
     else if (leadingCheckboxPattern.test(line))
-      problems.warn(at, 'This box is only shown.', 'Checks and answers begin with `- [ ] ` or `- [x] `.');
-    else if (/^##\p{L}/u.test(line)) problems.warn(at, 'This is not read as a step.', 'Put a space after `##`.');
+      problems.warn(position, 'This box is only shown.', 'Checks and answers begin with `- [ ] ` or `- [x] `.');
+    else if (/^##\p{L}/u.test(line)) problems.warn(position, 'This is not read as a step.', 'Put a space after `##`.');
   }
 }

@@ -28,14 +28,14 @@ export function leaderActions(dialect: LxdDialect): readonly RecipeAction[] {
     id: string,
     title: string,
     help: string,
-    plan: (leader: string, peer: string) => readonly Step[],
+    planTakedown: (leader: string, peer: string) => readonly Step[],
   ) => ({
     info: { id, title, help, group: 'Failures', on: 'lab' as const, parameters: [] },
     plan: (lab: ActionRequest) => {
       const leader = requireDqliteLeader(lab, dialect);
       assertQuorumWithoutLeader(lab, leader);
       const peer = chooseCommandNode(lab, leader);
-      return [...plan(leader, peer), newLeaderStep(dialect, leader, peer)];
+      return [...planTakedown(leader, peer), newLeaderStep(dialect, leader, peer)];
     },
   });
   return [

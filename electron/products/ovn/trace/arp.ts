@@ -8,12 +8,13 @@ import { getMulticastMac, type TraceProbe } from './probe.ts';
 import type { OvnTrace } from './simulate.ts';
 import { parseOvnTrace } from './trace-output.ts';
 
-/**
- * Whether an ACL could drop ARP: it drops packets, and its match mentions ARP, contains a negation or an `||`, or names
- * no IP protocol. Most ACLs only match IP, and ruling them out saves a run of ovn-trace.
- */
-const mayDropArp = (acl: Acl) =>
-  isDropping(acl) && (/\barp|!(?!=)|\|\|/.test(acl.match) || !/\b(ip[46]?|tcp|udp|sctp|icmp[46]?)\b/.test(acl.match));
+/** Whether an ACL could drop ARP. Most ACLs only match IP, and ruling them out saves a run of ovn-trace. */
+function mayDropArp(acl: Acl): boolean {
+  if (!isDropping(acl)) return false;
+  const hasArpOrNegationOrAlternative = /\barp|!(?!=)|\|\|/.test(acl.match);
+  const namesIpProtocol = /\b(ip[46]?|tcp|udp|sctp|icmp[46]?)\b/.test(acl.match);
+  return hasArpOrNegationOrAlternative || !namesIpProtocol;
+}
 
 /**
  * Explains why a workload may never send its packet: an ACL drops its ARP request for the next hop. Returns null if
@@ -28,7 +29,8 @@ export async function explainBlockedArp(
   const suspectAcls = network.acls.filter((acl) => mayDropArp(acl) && from.owner.acls.includes(acl.id));
   // Only a workload (a port without a peer) that sends unicast IPv4 uses ARP.
   const needsArp = from.port.peer === null && !isIpv6(source) && getMulticastMac(from.owner, destination) === null;
-  if (suspectAcls.length === 0 || !needsArp || 'missing' in nextHop) return null;
+  const hasNoNextHop = 'missing' in nextHop;
+  if (suspectAcls.length === 0 || !needsArp || hasNoNextHop) return null;
   const nextHopRouterPort = listConnectedRouterPorts(indexPortsByName(network), from.owner).find(
     ({ port }) => port.mac === nextHop.mac,
   );
@@ -37,14 +39,15 @@ export async function explainBlockedArp(
     `inport==${JSON.stringify(from.port.name)} && eth.src==${sourceMac} && eth.dst==ff:ff:ff:ff:ff:ff`,
     `arp.op==1 && arp.sha==${sourceMac} && arp.spa==${source} && arp.tpa==${nextHopIp}`,
   ];
-  // The first passage is the request's path through the sender's switch. If it has an output, nothing dropped it.
+  // A passage is the request's path through one switch or router, and the first is the sender's switch. If the request
+  // leaves it by a port, nothing dropped it.
   const [passage] = parseOvnTrace((await ovnTrace(['--no-friendly-names', arpRequest.join(' && ')])).output);
   if (passage === undefined || passage.outputs.length > 0) return null;
-  // The request was dropped, so it has no output port. Only the ids of the matched rules are needed, so any formatter
-  // will do.
+  // The request was dropped, so it has no output port.
   const outPort = null;
-  const { matched } = explainPassage(network, { kind: 'switch', ...from }, passage, outPort, String);
-  const acl = suspectAcls.find(({ id }) => matched.includes(id));
+  const getPortTitle = (portName: string) => portName;
+  const { matched: matchedIds } = explainPassage(network, { kind: 'switch', ...from }, passage, outPort, getPortTitle);
+  const acl = suspectAcls.find(({ id }) => matchedIds.includes(id));
   if (acl === undefined) return null;
   return `${formatAclTitle(acl)} drops ARP, so ${getRowTitle(from.port)} only sends this while it still knows the MAC address of ${nextHopIp}`;
 }

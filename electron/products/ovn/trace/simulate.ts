@@ -12,8 +12,8 @@ type Simulation = NonNullable<PacketTrace['simulation']>;
 export type OvnTrace = (args: readonly string[]) => Promise<Simulation>;
 
 /**
- * The path of a packet through the logical flows: one passage per switch or router, and ovn-trace's raw output. Both
- * are empty if a workload would not send the packet.
+ * The path of a packet through the logical flows. A *passage* is its way through one switch or router, and `simulation`
+ * has ovn-trace's raw output. There is neither if the workload would not send the packet.
  */
 export interface SimulatedPath {
   readonly passages: readonly DatapathTraversal[];
@@ -21,15 +21,15 @@ export interface SimulatedPath {
 }
 
 /**
- * An address translation that ovn-trace does not make. `at` is the index of the passage through the translating router.
- * The trace resumes with the translated packet entering that router again.
+ * An address translation that ovn-trace does not make. The trace resumes with the translated packet entering the
+ * translating router again.
  */
 export interface MissingTranslation {
   readonly at: number;
   /** The flows that the packet has matched in that router so far. */
   readonly flows: readonly MatchedFlow[];
   readonly packet: PacketHeaders;
-  /** The MAC address of the port by which it enters. */
+  /** The MAC address of the port by which the packet enters the router. */
   readonly mac: string;
   /** Why ovn-trace runs again, for the combined output. */
   readonly note: string;
@@ -44,7 +44,7 @@ const buildTraceOptions = ({ isAnswer }: PacketHeaders) => [
   ...Array.from({ length: 16 }, () => `--ct=${isAnswer ? 'est,rpl' : 'new'}`),
 ];
 
-/** Returns the arguments of ovn-trace for a packet at its sender, or null if a workload would not send it. */
+/** Returns the arguments of ovn-trace for a packet at its sender, or null if the sender has no next hop for it. */
 export const buildInitialTraceArgs = (probe: TraceProbe): readonly string[] | null =>
   'missing' in probe.nextHop
     ? null
@@ -53,15 +53,12 @@ export const buildInitialTraceArgs = (probe: TraceProbe): readonly string[] | nu
 /** The maximum number of runs of ovn-trace for one packet. It ends a loop between translating routers. */
 const maxRuns = 5;
 
-/**
- * Follows a packet with ovn-trace, running it again wherever it stops short of what OVN would really do.
- * @param translate finds the next translation that is missing in the passages so far
- */
+/** Follows a packet with ovn-trace, running it again wherever it stops short of what OVN would really do. */
 export async function simulatePacket(
   network: LogicalNetwork,
   probe: TraceProbe,
   ovnTrace: OvnTrace,
-  translate: (packet: PacketHeaders, passages: readonly DatapathTraversal[]) => MissingTranslation | null,
+  findMissingTranslation: (packet: PacketHeaders, passages: readonly DatapathTraversal[]) => MissingTranslation | null,
 ): Promise<SimulatedPath> {
   const args = buildInitialTraceArgs(probe);
   if (args === null) return { passages: [], simulation: null };
@@ -80,9 +77,10 @@ export async function simulatePacket(
       continue;
     }
     // Second case: ovn-trace has omitted an address translation. If neither case applies, the path is complete.
-    const translation = translate(packet, passages);
-    const routerPassage = passages[translation?.at ?? -1];
-    if (translation === null || routerPassage === undefined) break;
+    const translation = findMissingTranslation(packet, passages);
+    if (translation === null) break;
+    const routerPassage = passages[translation.at];
+    if (routerPassage === undefined) break;
     packet = translation.packet;
     const nextRun = await ovnTrace([...options, formatMicroflow(packet, routerPassage.inPort, translation.mac)]);
     const [resumedPassage = routerPassage, ...laterPassages] = parseOvnTrace(nextRun.output);
@@ -107,9 +105,10 @@ export const findSnatAddress = (flows: readonly MatchedFlow[]): string | undefin
   flows.flatMap(({ actions }) => /^ct_snat\w*\(([\da-f.:]+)[,)]/m.exec(actions)?.[1] ?? []).at(-1);
 
 /**
- * Emulates the stage at which a gateway router translates the destination. ovn-trace 25.03 stops at the `ct_snat;` with
- * which that router inspects each packet for one of its NAT addresses, although the real packet goes on to the load
- * balancers and DNAT rules. Returns null if the trace ended elsewhere, or nothing translates the packet.
+ * Emulates the stage at which a gateway router translates the destination. Such a router first checks each packet
+ * against its NAT addresses, with a `ct_snat;` in the stage `lr_in_unsnat`. ovn-trace 25.03 stops there, but a real
+ * packet goes on to the load balancers and DNAT rules.
+ * @returns null if the trace ended elsewhere, or nothing translates the packet
  */
 export function emulateGatewayDnat(
   network: LogicalNetwork,
@@ -119,12 +118,12 @@ export function emulateGatewayDnat(
   const flows = passages.flatMap((passage) => passage.flows);
   const ingress = indexPortsByName(network).get(passages.at(-1)?.inPort ?? '');
   const [, matchedDestination] = /ip[46]\.dst == ([\da-f.:]+)/.exec(flows.at(-1)?.match ?? '') ?? [];
-  if (flows.at(-1)?.stage !== 'lr_in_unsnat' || ingress?.kind !== 'router' || matchedDestination === undefined)
-    return null;
-  const source = findSnatAddress(flows);
-  // Builds the result for a packet whose destination becomes `to`, by an emulated flow with these actions.
-  const translateTo = (to: string, actions: string) => {
-    const { address: destination, port } = parseEndpoint(to);
+  const hasStoppedAtUnsnat = flows.at(-1)?.stage === 'lr_in_unsnat';
+  if (!hasStoppedAtUnsnat || ingress?.kind !== 'router' || matchedDestination === undefined) return null;
+  const snatAddress = findSnatAddress(flows);
+  // Builds the result for a packet that an emulated flow with these actions redirects to `endpoint`.
+  const translateTo = (endpoint: string, actions: string) => {
+    const { address: destination, port } = parseEndpoint(endpoint);
     const match = `ip.dst == ${matchedDestination} && ${sentPacket.protocol}.dst == ${sentPacket.port}`;
     // Priority 0 marks the flow as emulated.
     const flow: MatchedFlow = { stage: 'lr_in_dnat', priority: 0, match, actions };
@@ -133,12 +132,14 @@ export function emulateGatewayDnat(
       flows: [...(passages.at(-1)?.flows ?? []), flow],
       note: 'ovn-trace stops here in a gateway router. Quorate goes on with the translated destination',
       mac: ingress.port.mac,
-      packet: { ...sentPacket, source: source ?? sentPacket.source, destination, port: port ?? sentPacket.port },
+      packet: { ...sentPacket, source: snatAddress ?? sentPacket.source, destination, port: port ?? sentPacket.port },
     };
   };
   // The router's load balancers come first, and are emulated with their first backend. Then come its DNAT rules.
-  for (const { id, protocol, vips } of network.loadBalancers)
-    for (const { vip, backends } of ingress.owner.loadBalancers.includes(id) ? vips : []) {
+  for (const { id, protocol, vips } of network.loadBalancers) {
+    const isOnThisRouter = ingress.owner.loadBalancers.includes(id);
+    if (!isOnThisRouter) continue;
+    for (const { vip, backends } of vips) {
       const { address: virtualAddress, port } = parseEndpoint(vip);
       const matchesPacket =
         isInSubnet(virtualAddress, matchedDestination) &&
@@ -146,6 +147,7 @@ export function emulateGatewayDnat(
       if (matchesPacket && backends[0] !== undefined)
         return translateTo(backends[0], `ct_lb_mark(backends=${backends.join()});`);
     }
+  }
   const rule = ingress.owner.nat.find(
     ({ type, externalIp }) => type !== 'snat' && isInSubnet(externalIp, matchedDestination),
   );

@@ -3,32 +3,31 @@ import type { NodeCommand, Operator, StepOf } from '../../../core/steps/step.ts'
 import { commandsStep } from '../../../core/recipes/commands.ts';
 import { asPostgres, buildPrimaryConninfo, psqlQueryCommand, restartServer, stopServer } from '../commands.ts';
 
-/**
- * Returns the step that stops these servers, and restarts them if the action fails later.
- * @param beforeStop returns the commands to run on each node first
- */
+/** Returns the step that stops these servers, and restarts them if the action fails later. */
 export function stopServersStep(
   title: string,
   nodes: readonly string[],
-  beforeStop: (node: string) => readonly NodeCommand[] = () => [],
+  getCommandsBeforeStop: (node: string) => readonly NodeCommand[] = () => [],
 ): StepOf<'commands'> {
-  const chains = nodes.map((node) => [...beforeStop(node), stopServer(node)]);
+  const chains = nodes.map((node) => [...getCommandsBeforeStop(node), stopServer(node)]);
   // The timeout exceeds the minute after which pg_ctl gives up with its own message.
   const options = { timeout: 70_000, undoAtOnce: true, nothingToUndo: () => false } as const;
+  // `nothingToUndo` is never true, so every failed restart is reported to the user.
   return commandsStep('stop', title, chains, { ...options, undo: nodes.map(restartServer) });
 }
 
 /**
- * Tests whether a node can log in to its future primary for replication, as its standby and `pg_rewind` will have to.
+ * Tests whether a node can log in to its future primary for replication, as it will have to as a standby and for
+ * `pg_rewind`.
  * @throws LabError 'input/invalid' with the message of the server or of libpq
  */
 export async function checkReplicationLogin(
   operator: Operator,
   node: string,
   primary: string,
-  host: string,
+  primaryHost: string,
 ): Promise<void> {
-  const connection = `${buildPrimaryConninfo(host)} replication=true connect_timeout=10`;
+  const connection = `${buildPrimaryConninfo(primaryHost)} replication=true connect_timeout=10`;
   const { exitCode, stderr } = await operator.attempt(
     asPostgres(node, 'psql', connection, '-XAtwc', 'IDENTIFY_SYSTEM'),
   );
@@ -51,7 +50,7 @@ export async function ensureReplicationSlot(
   primary: string,
 ): Promise<string | null> {
   const slot = await operator.run(psqlQueryCommand(standby, 'SHOW primary_slot_name'));
-  // An empty name means no slot, and the server accepts no other characters (PostgreSQL 17 documentation, 26.2.6.1).
+  // An empty name means no slot. Slot names only have these characters (PostgreSQL 17 documentation, 26.2.6.1).
   if (!/^[a-z0-9_]+$/.test(slot)) return null;
   const isMissingCondition = `NOT EXISTS (SELECT FROM pg_replication_slots WHERE slot_name = '${slot}')`;
   await operator.run(

@@ -6,29 +6,30 @@
   interface Props {
     name: string;
     /** The text next to the name: an address or a problem. May be empty. */
-    state: string;
-    /** The pill's centre, in world units. */
-    place: WorldPoint;
-    /** Maximum width in world units. */
-    room: number;
-    /** Whether the port is down. */
-    off?: boolean;
+    detail: string;
+    /** In world units, the coordinates of the canvas. */
+    centre: WorldPoint;
+    /** In world units. */
+    maxWidth: number;
+    isDown?: boolean;
     /** Whether these are the last known values, because OVN Northbound is unresponsive. */
-    old?: boolean;
+    isStale?: boolean;
   }
-  let { name, state, place, room, off = false, old = false }: Props = $props();
+  let { name, detail, centre, maxWidth, isDown = false, isStale = false }: Props = $props();
   const canvas = getCanvas();
-  const maxWidthPx = $derived(room / canvas.contentScale);
+  const maxWidthPx = $derived(maxWidth / canvas.contentScale);
 </script>
 
 <span
   class="pill"
-  class:off
-  class:old
-  style="left:{place.x}px;top:{place.y}px;max-width:{maxWidthPx}px"
-  title="{name} {state}"
+  class:off={isDown}
+  class:old={isStale}
+  style="left:{centre.x}px;top:{centre.y}px;max-width:{maxWidthPx}px"
+  title="{name} {detail}"
 >
-  {#if state === ''}<span class="cut">{name}</span>{:else}<b class="cut">{name}</b><span class="cut">{state}</span>{/if}
+  {#if detail === ''}<span class="cut">{name}</span>{:else}<b class="cut">{name}</b><span class="cut">
+      {detail}
+    </span>{/if}
 </span>
 
 <style>
@@ -47,7 +48,7 @@
     white-space: nowrap;
     pointer-events: none;
   }
-  /* When space is short, truncate the state before the name. */
+  /* When space is short, truncate the detail before the name. */
   b {
     flex: none;
     max-width: 100%;

@@ -10,7 +10,7 @@ export interface ForwardedRequest {
   readonly body: string;
   /** The caller's API token. It is valid on every host, because all use the same database. */
   readonly token: string;
-  /** Name and address of the host that owns the object. */
+  /** The host that owns the object. */
   readonly owner: string;
   readonly address: string;
   readonly ownName: string;

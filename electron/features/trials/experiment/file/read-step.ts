@@ -11,8 +11,8 @@ import type { YamlMapTree, YamlTree } from '../../../../lib/files/shape/tree.ts'
 import type { ScheduleStep } from './schedule.ts';
 import { plainSteps, stepKinds, type ParsedStep } from './step-kinds.ts';
 
-const plainStepNames = Object.keys(plainSteps) as (keyof typeof plainSteps)[];
-const allStepNames = [...stepKinds.keys(), ...plainStepNames];
+const singleWordStepNames = Object.keys(plainSteps) as (keyof typeof plainSteps)[];
+const allStepNames = [...stepKinds.keys(), ...singleWordStepNames];
 
 /**
  * The parser and schema for one item of an experiment's `steps`: either a single word (`- heal`) or a map
@@ -33,31 +33,34 @@ export const scheduleStepShape: YamlShape<ScheduleStep | null> = {
 /**
  * Parses one step. A single-word step (`heal`) is returned at once. For any other step, the key that names the step's
  * kind selects the parser.
- * @param tree the step's YAML: a `leaf` (scalar), a `map` or a list. `tree.at` is its position in the file
  * @param location the step's key path, and the collector of validation errors (`findings`)
  */
 function readStep(tree: YamlTree, location: ValueLocation): ScheduleStep | null {
-  const refuse = (message: string, fix: string) => {
+  const reportUnreadable = (message: string, fix: string) => {
     location.findings.reportUnreadable(location.path, tree.at, [message, fix]);
     return null;
   };
   const entries = tree.kind === 'map' ? [...tree.entries].filter(([key]) => !isExtensionKey(key)) : [];
   const keys = entries.map(([key]) => key);
   const stepName = tree.kind === 'leaf' && !isEmptyValue(tree) ? tree.text : keys[0];
-  if (stepName === undefined) return refuse('This is not a step.', 'Write one such as `- wait: 5s` or `- heal`.');
-  const singleWordStep = plainStepNames.find((name) => name === stepName);
+  if (stepName === undefined)
+    return reportUnreadable('This is not a step.', 'Write one such as `- wait: 5s` or `- heal`.');
+  const singleWordStep = singleWordStepNames.find((name) => name === stepName);
   if (singleWordStep !== undefined) {
-    const isAlone = entries.every(([key, { value }]) => key === singleWordStep && isEmptyValue(value));
-    if (isAlone) return { kind: singleWordStep, nodes: [], places: { step: tree.at } };
-    return refuse(`\`${singleWordStep}\` takes nothing else.`, `Write \`- ${singleWordStep}\`.`);
+    const hasNothingElse = entries.every(([key, { value }]) => key === singleWordStep && isEmptyValue(value));
+    if (hasNothingElse) return { kind: singleWordStep, nodes: [], places: { step: tree.at } };
+    return reportUnreadable(`\`${singleWordStep}\` takes nothing else.`, `Write \`- ${singleWordStep}\`.`);
   }
   // `link` takes precedence, because `cut` is both a step and a key of a `link` step.
   const mainKey = keys.includes('link') ? 'link' : (keys.find((key) => stepKinds.has(key)) ?? stepName);
-  const kind = stepKinds.get(mainKey);
-  if (kind === undefined)
-    return refuse(`"${sanitiseInput(stepName)}" is not a step.`, suggestKnownWord(stepName, allStepNames, 'The steps'));
-  if (tree.kind !== 'map') return refuse(`\`${stepName}\` has no value.`, `Write \`- ${stepName}: …\`.`);
-  const parsed = kind.read(withoutOtherSteps(tree, kind, location), location);
+  const stepShape = stepKinds.get(mainKey);
+  if (stepShape === undefined)
+    return reportUnreadable(
+      `"${sanitiseInput(stepName)}" is not a step.`,
+      suggestKnownWord(stepName, allStepNames, 'The steps'),
+    );
+  if (tree.kind !== 'map') return reportUnreadable(`\`${stepName}\` has no value.`, `Write \`- ${stepName}: …\`.`);
+  const parsed = stepShape.read(withoutOtherSteps(tree, stepShape, location), location);
   if (parsed === null) return null;
   checkAlias(parsed, location);
   return { ...parsed, places: collectPositions(mainKey, location) };
@@ -66,28 +69,34 @@ function readStep(tree: YamlTree, location: ValueLocation): ScheduleStep | null 
 /** Reports and removes keys that name another step, which usually means that a `- ` is missing in the YAML. */
 function withoutOtherSteps(
   tree: YamlMapTree,
-  kind: YamlShape<ParsedStep>,
+  stepShape: YamlShape<ParsedStep>,
   { path, findings }: ValueLocation,
 ): YamlMapTree {
   const entries = new Map(tree.entries);
-  for (const [key, { at }] of tree.entries) {
-    const isKeyOfThisStep = Object.hasOwn(kind.section?.keys ?? {}, key);
+  for (const [key, { at: position }] of tree.entries) {
+    const isKeyOfThisStep = Object.hasOwn(stepShape.section?.keys ?? {}, key);
     if (!allStepNames.includes(key) || isKeyOfThisStep) continue;
-    findings.reportUnreadable([...path, key], at, [`\`${key}\` is a step of its own.`, 'Begin its line with `- `.']);
+    findings.reportUnreadable([...path, key], position, [
+      `\`${key}\` is a step of its own.`,
+      'Begin its line with `- `.',
+    ]);
     entries.delete(key);
   }
   return { ...tree, entries };
 }
 
 /** Checks a step's alias (`as`), the name by which later steps refer to the step's node. */
-function checkAlias({ as, nodes }: NonNullable<ParsedStep>, { path, findings }: ValueLocation): void {
-  if (as === undefined) return;
+function checkAlias({ as: alias, nodes }: NonNullable<ParsedStep>, { path, findings }: ValueLocation): void {
+  if (alias === undefined) return;
   if (nodes.length !== 1) findings.refuse([...path, 'as'], ['`as` is for a step with one node.']);
   // An alias must not be a role. `replica` and `gateway` are exempt, because files for released versions may use them
   // as aliases. In such a file, the word means the alias rather than the role.
-  // The final argument, 0, points the error at the first character of the value.
-  if (findRole(as) !== undefined && !['replica', 'gateway'].includes(as))
-    findings.refuse([...path, 'as'], [`"${as}" is a role.`, `Write \`as: old-${as}\`.`], 0);
+  if (findRole(alias) !== undefined && !['replica', 'gateway'].includes(alias))
+    findings.refuse(
+      [...path, 'as'],
+      [`"${alias}" is a role.`, `Write \`as: old-${alias}\`.`],
+      /* offset in the value */ 0,
+    );
 }
 
 /**

@@ -18,11 +18,6 @@ import { describeClientFailure } from '../../scripted/client-works.ts';
 /**
  * Returns a recipe-test case for each trouble. A case stages the trouble, judges what the lab shows by the six laws
  * (docs/headline.md), follows the suggested repair, and checks that no write is lost.
- *
- * A trouble names its nodes by role, and `cast` maps those roles to nodes. A trouble consists of *fault steps*, which
- * the runner `moves` executes. `trouble.stage` holds the steps that cause it. `trouble.mend` holds the steps of a
- * repair that the advice only gives as text. `trouble.sequel` holds further steps that replace the repair.
- * `context.onJudgedMoment` records each judged view.
  */
 export const troubleCases = (troubles: readonly Trouble[]): readonly RecipeTestCase[] =>
   troubles.map((trouble) => ({
@@ -43,14 +38,18 @@ async function tryTrouble(baseContext: CaseContext, trouble: Trouble): Promise<v
     baseContext.report(check);
   };
   const context = { ...baseContext, report };
-  const shape = getLabShape(recipe, trouble.nodes, trouble.settings);
-  const client = await prepareLabWithWrite(context, shape);
-  const repaired = await runScriptedTrial(client, {
+  const labShape = getLabShape(recipe, trouble.nodes, trouble.settings);
+  const client = await prepareLabWithWrite(context, labShape);
+  // The trial runs `schedule`, then passes its result to `undo` and `check`, and returns it. `undo` returns whether it
+  // has repaired the lab.
+  const repairedTrouble = await runScriptedTrial(client, {
     schedule: () => stageForRepair(context, client, trouble),
     undo: async (staged) => {
       if (staged === null) return false;
-      if (trouble.mend !== undefined) await staged.moves.run(trouble.mend);
-      const check = await followAdvice(context, staged.user, client, trouble.mend !== undefined);
+      const { mend: manualRepairSteps } = trouble;
+      const isRepairedByHand = manualRepairSteps !== undefined;
+      if (isRepairedByHand) await staged.moves.run(manualRepairSteps);
+      const check = await followAdvice(context, staged.user, client, isRepairedByHand);
       report(check);
       client.lab.forgetFaults();
       return check.result !== 'failed';
@@ -65,12 +64,12 @@ async function tryTrouble(baseContext: CaseContext, trouble: Trouble): Promise<v
     },
   });
   if (hasFailed) return;
-  const isLabReusable = repaired !== null && trouble.leavesNoTrace === true;
+  const isLabReusable = repairedTrouble !== null && trouble.leavesNoTrace === true;
   if (!isLabReusable) await labFixture.discard();
-  if (repaired?.canLoseNode !== true || context.skipsSlowKills) return;
+  if (repairedTrouble?.canLoseNode !== true || context.skipsSlowKills) return;
   // The headline said that the troubled lab can lose a node. Killing that node earlier would have changed the state
   // that the repair advice was about, so stage the trouble a second time for the kill.
-  const secondClient = await prepareLabWithWrite(context, shape);
+  const secondClient = await prepareLabWithWrite(context, labShape);
   const unrecordedContext = { ...context, onJudgedMoment: () => undefined };
   const restaged = await stageTrouble(unrecordedContext, secondClient, trouble, { isSecondStaging: true });
   if (restaged !== null) await tryAllowedLoss(context, secondClient);
@@ -79,8 +78,8 @@ async function tryTrouble(baseContext: CaseContext, trouble: Trouble): Promise<v
 
 /**
  * Stages a trouble, and returns it for the repair.
- * @returns null if there is nothing to repair: a check has failed, the trouble does no harm, or it has a `sequel`
- *   instead of a repair
+ * @returns null if there is nothing to repair: a check has failed, the trouble does no harm, or it has further checks
+ *   (`sequel`) instead of a repair
  */
 async function stageForRepair(context: CaseContext, client: CanaryClient, trouble: Trouble) {
   const staged = await stageTrouble(context, client, trouble);
@@ -88,7 +87,9 @@ async function stageForRepair(context: CaseContext, client: CanaryClient, troubl
   const { view, verdict } = client.lab;
   if (trouble.sequel !== undefined) {
     // Expect the last acknowledged write from here on, since it has reached every replica that counts.
-    if (canWrite(view, []).can) for (const n of staged.acknowledged.slice(-1)) client.rows.add(n);
+    const lastAcknowledgedWrite = staged.acknowledged.at(-1);
+    if (canWrite(view, /* lost nodes */ []).can && lastAcknowledgedWrite !== undefined)
+      client.rows.add(lastAcknowledgedWrite);
     await runSequel(context, staged, staged.moves);
     return null;
   }
@@ -115,27 +116,29 @@ async function stageTrouble(
 ) {
   const { report, note } = context;
   const { leader, followers } = client.roles;
-  const cast = new RoleAssignment(client.lab.view, { leader, followers });
+  const roleAssignment = new RoleAssignment(client.lab.view, { leader, followers });
   context.onJudgedMoment({ is: 'healthy', view: client.lab.view, leader, followers });
-  const user = await SimulatedUser.create(client.lab, trouble.loses);
-  const moves = new FaultStepRunner(user, cast, note);
-  if (!(await moves.run(trouble.stage))) {
+  const { loses: repairLosesWrites } = trouble;
+  const user = await SimulatedUser.create(client.lab, repairLosesWrites);
+  const faultStepRunner = new FaultStepRunner(user, roleAssignment, note);
+  const isStaged = await faultStepRunner.run(trouble.stage);
+  if (!isStaged) {
     report({ what: 'stage it', claimed: 'it can be staged', happened: 'not in this lab', result: 'skipped' });
     return null;
   }
   client.slowdown = trouble.slowdown ?? 1;
-  const troubleInLab: TroubleInLab = { trouble, roleAssignment: cast, client };
+  const troubleInLab: TroubleInLab = { trouble, roleAssignment: roleAssignment, client };
   const { checks, acknowledged } = await judgeTroubleState(context, troubleInLab);
   for (const check of checks) if (!isSecondStaging || check.result === 'failed') report(check);
   if (getWorstCheckResult(checks) === 'failed') return null;
   if (!isSecondStaging) report(await judgeInitialPoll(context, troubleInLab));
-  return { ...troubleInLab, user, moves, acknowledged };
+  return { ...troubleInLab, user, moves: faultStepRunner, acknowledged };
 }
 
 /** Returns a working node that the headline says the lab can lose. Prefers the leader, as the hardest test. */
 function findExpendableNode({ lab, roles }: CanaryClient): string | undefined {
-  const working = [roles.leader ?? [], roles.followers].flat();
-  return lab.members.length < 2 ? undefined : working.find((node) => lab.verdict.expendable.includes(node));
+  const workingNodes = [roles.leader ?? [], roles.followers].flat();
+  return lab.members.length < 2 ? undefined : workingNodes.find((node) => lab.verdict.expendable.includes(node));
 }
 
 /** Kills a node that the headline says the lab can lose, if there is one, and checks that writes continue. */

@@ -9,16 +9,17 @@ import { formatCountOrNone, getItemDisplayName, getListNouns, describeFieldOwner
 /**
  * Describes the observed value that keeps a walkthrough check from being met, without a full stop, e.g.
  * `node-1 is still running`. It does not repeat the expected value, which the check's own text states.
- * @param observed the value at the end of the condition's path. `field` is that path without item names, and `owners`
- *   are the list items along it. The value is a list (`list`), an item (`isItem`), or a plain field, and each has its
- *   own wording
+ * @param observed what the condition's path leads to: a list, an item of a list, or a plain field. For the path
+ *   `nodes.node-1.state`, `field` is `nodes.state`, and `owners` has the items along the way, here node-1
  */
 export function describeUnmetValue(
   observed: ViewValue,
-  { compare, not }: Pick<ViewCondition, 'compare' | 'not'>,
+  { compare, not: isNegated }: Pick<ViewCondition, 'compare' | 'not'>,
 ): string {
   const { field, value, list } = observed;
-  const waitsForChange = not || compare?.operator === '!=' || (value === true && compare?.value === 'false');
+  const waitsForFalse = value === true && compare?.value === 'false';
+  const waitsForChange = isNegated || compare?.operator === '!=' || waitsForFalse;
+  // The describers insert this word before the value.
   const still = waitsForChange ? 'still ' : '';
   if (list !== undefined) return describeList(observed, list);
   if (observed.isItem === true) return describeExistingItem(observed, still);
@@ -43,7 +44,7 @@ const describeFact: FieldDescriber = (observed, still) => {
   return `the ${label} of ${describeFieldOwner(observed)} is ${still}${String(observed.value)}`;
 };
 
-/** The describers for fields with their own wording, by field path. `still` is the word `still `, or empty. */
+/** The describers for fields with their own wording, by field path. */
 const fieldDescribers: Readonly<Record<string, FieldDescriber>> = {
   ...databaseFieldDescribers,
   state: describeState,
@@ -75,7 +76,7 @@ const fieldDescribers: Readonly<Record<string, FieldDescriber>> = {
 };
 
 /** The keys that read as nouns, with their labels. Other keys are quoted as they are. */
-const labels: Readonly<Record<string, string>> = {
+const labelsByKey: Readonly<Record<string, string>> = {
   ...Object.fromEntries(
     'name node address role status message type network port loss hostname index leader'
       .split(' ')
@@ -94,26 +95,26 @@ function describePlainField(observed: ViewValue, still: string): string {
   // Captures `KEY` in `config.KEY` or `request.settings.KEY`.
   const setting = /^(?:config|request\.settings)\.(.+)$/s.exec(field)?.[1];
   if (setting !== undefined) return `${setting} is ${value === null ? 'not set' : `${still}${String(value)}`}`;
-  const booleanPhrase = describeBooleanField(field, value, 1, still);
+  const booleanPhrase = describeBooleanField(field, value, /* number of subjects */ 1, still);
   if (booleanPhrase !== null) return `${describeFieldOwner(observed)} ${booleanPhrase}`;
   // Remove the path of the owning list, e.g. `nodes.` or `databases.replicas.`, because the owner is named separately.
   const key = observed.owners.length === 0 ? field : field.replace(/^(?:databases\.replicas|logical\.\w+|\w+)\./, '');
-  const shown = value === null || value === '' ? null : `${still}${String(value)}`;
-  const label = labels[key];
-  if (label !== undefined) return `the ${label} of ${describeFieldOwner(observed)} is ${shown ?? 'not known yet'}`;
-  return `"${key}" of ${describeFieldOwner(observed)} ${shown === null ? 'has no value' : `is ${shown}`}`;
+  const valueText = value === null || value === '' ? null : `${still}${String(value)}`;
+  const label = labelsByKey[key];
+  if (label !== undefined) return `the ${label} of ${describeFieldOwner(observed)} is ${valueText ?? 'not known yet'}`;
+  return `"${key}" of ${describeFieldOwner(observed)} ${valueText === null ? 'has no value' : `is ${valueText}`}`;
 }
 
 /** Describes the length of a list, e.g. `1 of 3 members votes`. */
 function describeList(observed: ViewValue, { all, kept, where }: NonNullable<ViewValue['list']>): string {
-  const [one, many] = getListNouns(observed.field);
+  const [singularNoun, pluralNoun] = getListNouns(observed.field);
   const owner = observed.owners.length === 0 ? null : describeFieldOwner(observed);
   if (where.length === 0 || all.length === 0) {
-    const countPhrase = formatCountOrNone(all.length, one, many);
+    const countPhrase = formatCountOrNone(all.length, singularNoun, pluralNoun);
     if (observed.field === 'entities.on') return `${owner} is on ${countPhrase}`;
     return owner === null ? `there ${plural(all.length, 'is', 'are')} ${countPhrase}` : `${owner} has ${countPhrase}`;
   }
-  const totalPhrase = `${formatCountOrNone(all.length, one, many)}${owner === null ? '' : ` of ${owner}`}`;
+  const totalPhrase = `${formatCountOrNone(all.length, singularNoun, pluralNoun)}${owner === null ? '' : ` of ${owner}`}`;
   return `${kept.length} of ${totalPhrase} ${describeFilters(observed.field, where, kept.length)}`;
 }
 
@@ -122,7 +123,10 @@ function describeExistingItem(observed: ViewValue, still: string): string {
   const { field, owners } = observed;
   const item = owners.at(-1);
   // `isText` marks an item that is only a string in its list.
-  if (item?.['isText'] === true) return `${getItemDisplayName(item)} is ${still}among the ${getListNouns(field)[1]}`;
+  if (item?.['isText'] === true) {
+    const [, pluralNoun] = getListNouns(field);
+    return `${getItemDisplayName(item)} is ${still}among the ${pluralNoun}`;
+  }
   if (field === 'members') return `${describeFieldOwner(observed)} is ${still}a member`;
   if (field === 'warnings') return String(owners[0]?.['message']).replace(/\.$/, '');
   if (field === 'entities.on') return `${describeFieldOwner(observed)} is ${still}on ${getItemDisplayName(owners[1])}`;

@@ -5,11 +5,10 @@ import type { ObservedLab, SourceOptions, ProductWatch } from '../../../../core/
 import { PolledSource } from '../../../../core/observers/polled-source.ts';
 import { readRunitWantedState } from '../../observe/daemons/daemon-link.ts';
 
-/**
- * The timeout of a poll, the interval between polls, and how long a daemon must stay stopped before it is reported,
- * which is longer than a restart takes.
- */
-const timingMs = { timeout: 3000, interval: 2000, debounce: 3000 };
+const pollTimeoutMs = 3000;
+const pollIntervalMs = 2000;
+/** How long a daemon must stay stopped before it is reported. This is longer than a restart takes. */
+const debounceMs = 3000;
 
 /**
  * Wraps the observer of a MicroOVN lab to add a warning for each node whose MicroOVN daemon was stopped. The node's
@@ -17,7 +16,9 @@ const timingMs = { timeout: 3000, interval: 2000, debounce: 3000 };
  */
 export function withStoppedDaemons(lab: ObservedLab, watch: ProductWatch): ProductWatch {
   let onlineNodes: readonly string[] = [];
-  const sources = lab.openSources((options) => new DaemonService(options, () => onlineNodes.includes(options.node)));
+  const sources = lab.openSources(
+    (options) => new DaemonStateSource(options, () => onlineNodes.includes(options.node)),
+  );
   const buildWarning = (node: string): Warning => ({
     code: 'daemon/stopped',
     message: `The MicroOVN daemon is not running on ${node}, so its commands fail there. OVN keeps running.`,
@@ -31,12 +32,12 @@ export function withStoppedDaemons(lab: ObservedLab, watch: ProductWatch): Produ
       onlineNodes = (observations.members ?? []).flatMap(({ node, name, status }) =>
         status === 'ONLINE' ? (node ?? name) : [],
       );
-      const stopped = lab.nodes.names.filter(
-        (node) => sources.get(node)?.isStopped === true && hasPersisted(`daemon ${node}`, timingMs.debounce),
+      const nodesWithStoppedDaemon = lab.nodes.names.filter(
+        (node) => sources.get(node)?.isStopped === true && hasPersisted(`daemon ${node}`, debounceMs),
       );
-      return stopped.length === 0
+      return nodesWithStoppedDaemon.length === 0
         ? observations
-        : { ...observations, warnings: [...observations.warnings, ...stopped.map(buildWarning)] };
+        : { ...observations, warnings: [...observations.warnings, ...nodesWithStoppedDaemon.map(buildWarning)] };
     },
   };
 }
@@ -45,7 +46,7 @@ export function withStoppedDaemons(lab: ObservedLab, watch: ProductWatch): Produ
  * Polls whether runit has been told to keep a node's MicroOVN daemon down. It skips members that the cluster lists as
  * online.
  */
-class DaemonService extends PolledSource {
+class DaemonStateSource extends PolledSource {
   #isDown = false;
 
   constructor(
@@ -66,7 +67,7 @@ class DaemonService extends PolledSource {
       // runit's wanted state is `d` for down, or `u` for up.
       this.#isDown =
         !this.isOnline() &&
-        (await readRunitWantedState(sockets, 'daemon', timingMs.timeout * sockets.timeoutFactor)) === 'd';
+        (await readRunitWantedState(sockets, 'daemon', pollTimeoutMs * sockets.timeoutFactor)) === 'd';
     } catch (error) {
       // The other sources report a node that does not respond.
       if (!(error instanceof LabError)) throw error;
@@ -74,7 +75,7 @@ class DaemonService extends PolledSource {
   }
 
   protected getPollIntervalMs(): number {
-    return timingMs.interval;
+    return pollIntervalMs;
   }
 
   protected afterPoll(): void {

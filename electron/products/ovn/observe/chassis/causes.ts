@@ -23,7 +23,7 @@ export interface ChassisFacts extends TimedNode {
   readonly registered: boolean;
   /** The name under which the Southbound lists a chassis on this node, or null if it lists none. */
   readonly listedAs: string | null;
-  /** The `nb_cfg` sequence number that the chassis has confirmed, if it is behind. Null if it is up to date. */
+  /** If the chassis is behind, the last `nb_cfg` sequence number that it has confirmed. Null if it is up to date. */
   readonly lag: number | null;
   /** The node's ovn-controller settings, or null while they are unknown. */
   readonly settings: ChassisSettings | null;
@@ -35,7 +35,6 @@ export interface ChassisFacts extends TimedNode {
 
 /** The facts about the whole lab that are needed to explain a problem of one chassis. */
 export interface ChassisContext {
-  /** The name of the lab, for suggested commands. */
   readonly lab: string;
   readonly daemons: Readonly<Record<ChassisDaemon, OvnDaemon & { readonly log: string }>>;
   readonly chassis: readonly ChassisFacts[];
@@ -46,19 +45,20 @@ export interface ChassisContext {
   readonly remotes?: string | null;
 }
 
-/**
- * A problem of a chassis: a fault of its daemons (`ChassisFault`), or one of these:
- * - `unregistered`: the Southbound does not list the chassis.
- * - `unconfigured`: its tunnel settings are missing or invalid.
- * - `older`: it runs an older release than northd.
- * - `other-bridge`: it programs a bridge other than br-int.
- * - `other-version`: it waits for a northd of its own version.
- * - `behind`: changes do not reach it. `confirmedCfg` is the last `nb_cfg` that it has confirmed.
- */
+/** A problem of a chassis. A `ChassisFault` is a fault of its daemons. */
 export type ChassisProblem =
   | ChassisFault
-  | { readonly kind: 'unregistered' | 'unconfigured' | 'older' | 'other-bridge' }
+  // The Southbound does not list the chassis.
+  | { readonly kind: 'unregistered' }
+  // Its tunnel settings are missing or invalid.
+  | { readonly kind: 'unconfigured' }
+  // It runs an older release than northd.
+  | { readonly kind: 'older' }
+  // It programs a bridge other than br-int.
+  | { readonly kind: 'other-bridge' }
+  // It waits for a northd of its own version.
   | { readonly kind: 'other-version'; readonly quote: Quote }
+  // Changes do not reach it. `confirmedCfg` is the last `nb_cfg` that it has confirmed.
   | { readonly kind: 'behind'; readonly confirmedCfg: number };
 
 const staleFlowsEffect = 'Its flows no longer follow changes of the network.';
@@ -77,44 +77,45 @@ export function explainChassis(
   chassis: ChassisFacts,
   problem: ChassisProblem,
 ): Advice & { readonly message: string } {
-  const { lab, daemons, findQuote } = context;
+  const { lab: labName, daemons, findQuote } = context;
   const { node } = chassis;
-  // Quotes a matching line of ovn-controller's log, with a `fix` that says that the cause is not known, since the list
-  // of known causes is empty. A repair that is spread after the quote overrides that `fix`.
-  const quoteLog = (patterns: readonly RegExp[]) => explainError(findQuote(node, daemons.controller.log, patterns), []);
+  // Quotes a matching line of ovn-controller's log. Its `fix` says that the cause is not known, unless a repair is
+  // spread after it.
+  const quoteControllerLog = (patterns: readonly RegExp[]) =>
+    explainError(findQuote(node, daemons.controller.log, patterns), /* known causes */ []);
   switch (problem.kind) {
     case 'paused':
       return {
         message: `ovn-controller on ${node} is paused. ${staleFlowsEffect}`,
-        ...advise(lab, 'Resume it', { do: 'type', node, command: 'ovn-appctl -t ovn-controller debug/resume' }),
+        ...advise(labName, 'Resume it', { do: 'type', node, command: 'ovn-appctl -t ovn-controller debug/resume' }),
       };
     case 'disconnected':
       return {
         message: `ovn-controller on ${node} is not connected to OVN SB. ${staleFlowsEffect}`,
-        ...quoteLog(connectionLogPatterns),
+        ...quoteControllerLog(connectionLogPatterns),
         ...suggestRemoteRepair(context, chassis),
       };
     case 'unregistered':
       return {
         message: `${node} is not registered as a chassis in OVN SB.`,
-        ...quoteLog(commitLogPatterns),
-        ...(suggestSystemIdRepair(lab, chassis) ?? suggestEncapRepair(context, node)),
+        ...quoteControllerLog(commitLogPatterns),
+        ...(suggestSystemIdRepair(labName, chassis) ?? suggestEncapRepair(context, node)),
       };
     case 'unconfigured':
       return {
         message: `ovn-controller on ${node} lacks the settings of its tunnels. ${staleFlowsEffect}`,
-        ...quoteLog([/Need to specify/, /Unknown encap|No supported encaps/]),
+        ...quoteControllerLog([/Need to specify/, /Unknown encap|No supported encaps/]),
         ...suggestEncapRepair(context, node),
       };
     case 'other-bridge':
       return {
         message: `ovn-controller on ${node} does not program br-int. ${staleFlowsEffect}`,
-        ...suggestSetting(lab, chassis, 'ovn-bridge', 'br-int', 'the workloads of this lab are on br-int'),
+        ...suggestSetting(labName, chassis, 'ovn-bridge', 'br-int', 'the workloads of this lab are on br-int'),
       };
     case 'behind':
       return {
         message: `Changes do not reach the chassis ${node}: its nb_cfg stays at ${problem.confirmedCfg}, behind that of OVN SB.`,
-        ...quoteLog([/mismatch with northd version/, ...commitLogPatterns]),
+        ...quoteControllerLog([/mismatch with northd version/, ...commitLogPatterns]),
         ...suggestRemoteRepair(context, chassis),
       };
     case 'other-version':
@@ -122,23 +123,27 @@ export function explainChassis(
         message: `ovn-controller on ${node} has another version than northd, and waits for the same one. ${staleFlowsEffect}`,
         quote: problem.quote,
         ...(isOlderThanNorthd(context, chassis)
-          ? upgradeAdvice(lab, 'Upgrade it', node, 'chassis')
-          : advise(lab, 'Finish the upgrade. A chassis that is newer than northd can also go on without this check', {
-              do: 'type',
-              node,
-              command: 'ovs-vsctl remove open_vswitch . external_ids ovn-match-northd-version',
-            })),
+          ? upgradeAdvice(labName, 'Upgrade it', node, 'chassis')
+          : advise(
+              labName,
+              'Finish the upgrade. A chassis that is newer than northd can also go on without this check',
+              {
+                do: 'type',
+                node,
+                command: 'ovs-vsctl remove open_vswitch . external_ids ovn-match-northd-version',
+              },
+            )),
       };
     case 'older':
       return {
         message: `ovn-controller on ${node} has ${chassis.version}, which is older than northd. It drops the flows that it cannot parse, so its workloads can lose traffic.`,
-        ...quoteLog([/error parsing (?:actions|match)/]),
-        ...upgradeAdvice(lab, 'Upgrade it', node, 'chassis'),
+        ...quoteControllerLog([/error parsing (?:actions|match)/]),
+        ...upgradeAdvice(labName, 'Upgrade it', node, 'chassis'),
       };
     case 'no-bridge':
       return {
         message: `Open vSwitch on ${node} does not serve the bridge br-int. ${effectsByDaemon.vswitchd}`,
-        ...explainError(findQuote(node, daemons.vswitchd.log, commitLogPatterns), []),
+        ...explainError(findQuote(node, daemons.vswitchd.log, commitLogPatterns), /* known causes */ []),
       };
     case 'stopped':
     case 'failing':
@@ -149,7 +154,7 @@ export function explainChassis(
       return {
         message: `${name} on ${node} ${unresponsiveReasonTexts[problem.kind]}. ${effectsByDaemon[problem.daemon]}`,
         ...adviseUnresponsiveDaemon(
-          { lab, node, daemon, findQuote: (patterns) => findQuote(node, daemon.log, patterns) },
+          { lab: labName, node, daemon, findQuote: (patterns) => findQuote(node, daemon.log, patterns) },
           problem.kind,
         ),
       };
@@ -158,17 +163,18 @@ export function explainChassis(
 }
 
 /**
- * Returns advice that shows the current value of a chassis setting, says `why` it is wrong, and offers to correct it.
+ * Returns advice that shows the current value of a chassis setting, gives the `reason` why it is wrong, and offers to
+ * correct it.
  */
 function suggestSetting(
-  lab: string,
+  labName: string,
   { node, settings }: ChassisFacts,
   key: string,
   correctValue: string,
-  why: string,
+  reason: string,
 ): Advice {
   const command = formatSetExternalIdCommand(key, correctValue);
-  return advise(lab, `Its ${key} is ${settings?.get(key) ?? 'not set'}, but ${why}. Set it`, {
+  return advise(labName, `Its ${key} is ${settings?.get(key) ?? 'not set'}, but ${reason}. Set it`, {
     do: 'type',
     node,
     command,
@@ -179,21 +185,22 @@ function suggestSetting(
  * Suggests a repair if a node's tunnel settings are missing or wrong: `ovn-encap-ip` must be its underlay address, and
  * `ovn-encap-type` geneve. Returns null if they are correct or unknown.
  */
-export function suggestEncapRepair({ lab, chassis }: ChassisContext, node: string): Advice | null {
+export function suggestEncapRepair({ lab: labName, chassis }: ChassisContext, node: string): Advice | null {
   const facts = chassis.find((each) => each.node === node);
   if (facts?.settings == null || facts.underlay === null) return null;
   const hasUnderlayAddress = facts.settings.get('ovn-encap-ip')?.split(',').includes(facts.underlay) === true;
   if (!hasUnderlayAddress)
     return suggestSetting(
-      lab,
+      labName,
       facts,
       'ovn-encap-ip',
       facts.underlay,
-      `its address on ${lab}-underlay is ${facts.underlay}`,
+      `its address on ${labName}-underlay is ${facts.underlay}`,
     );
-  return facts.settings.get('ovn-encap-type')?.includes('geneve') === true
+  const usesGeneve = facts.settings.get('ovn-encap-type')?.includes('geneve') === true;
+  return usesGeneve
     ? null
-    : suggestSetting(lab, facts, 'ovn-encap-type', 'geneve', 'the tunnels of this lab use geneve');
+    : suggestSetting(labName, facts, 'ovn-encap-type', 'geneve', 'the tunnels of this lab use geneve');
 }
 
 /** Whether the chassis runs an older release than northd, e.g. 23.03 against 25.03. False unless both are known. */
@@ -213,35 +220,35 @@ export function findVersionMismatchLine(
   const lastVersionLine = findQuote(node, daemons.controller.log, [
     /mismatch with northd version|OVN internal version is/,
   ]);
-  return lastVersionLine?.text.endsWith(`mismatch with northd version - ${northdVersion}`) === true
-    ? lastVersionLine
-    : null;
+  const isAboutCurrentNorthd =
+    lastVersionLine?.text.endsWith(`mismatch with northd version - ${northdVersion}`) === true;
+  return isAboutCurrentNorthd ? lastVersionLine : null;
 }
 
 /**
- * Suggests restoring the `system-id` under which the Southbound lists the node. The old row keeps the tunnel's address,
- * so the chassis cannot register under a new name.
+ * Suggests setting `system-id` back to the name under which the Southbound lists the node. The old row keeps the
+ * tunnel's address, so the chassis cannot register under a new name.
  */
-function suggestSystemIdRepair(lab: string, facts: ChassisFacts): Advice | null {
+function suggestSystemIdRepair(labName: string, facts: ChassisFacts): Advice | null {
   return facts.listedAs === null
     ? null
-    : suggestSetting(lab, facts, 'system-id', facts.listedAs, `OVN SB lists it as ${facts.listedAs}`);
+    : suggestSetting(labName, facts, 'system-id', facts.listedAs, `OVN SB lists it as ${facts.listedAs}`);
 }
 
 /**
  * Suggests a new `ovn-remote` if this chassis lacks addresses of the Southbound, or returns null. The suggested value
  * is the `ovn-remote` of a working chassis, or failing that the servers' own addresses.
  */
-function suggestRemoteRepair({ lab, chassis, remotes }: ChassisContext, facts: ChassisFacts): Advice | null {
-  const works = ({ fault, registered, lag }: ChassisFacts) => fault === null && registered && lag === null;
-  const remotesOfWorkingChassis = chassis.find(works)?.settings?.get('ovn-remote');
+function suggestRemoteRepair({ lab: labName, chassis, remotes }: ChassisContext, facts: ChassisFacts): Advice | null {
+  const isWorking = ({ fault, registered, lag }: ChassisFacts) => fault === null && registered && lag === null;
+  const remotesOfWorkingChassis = chassis.find(isWorking)?.settings?.get('ovn-remote');
   const correctValue = remotesOfWorkingChassis ?? remotes ?? undefined;
   const currentRemotes = facts.settings?.get('ovn-remote')?.split(',') ?? [];
   if (correctValue === undefined || facts.settings === null) return null;
   const hasAllRemotes = correctValue.split(',').every((remote) => currentRemotes.includes(remote));
   if (hasAllRemotes) return null;
   return suggestSetting(
-    lab,
+    labName,
     facts,
     'ovn-remote',
     `"${correctValue}"`,

@@ -17,14 +17,13 @@ export type ChassisFault =
 
 export interface ChassisOptions extends SourceOptions {
   readonly daemons: Readonly<Record<ChassisDaemon, OvnDaemon>>;
-  /** Whether the database of the node's Open vSwitch responds. */
   readonly hasDatabase: () => boolean;
 }
 
 /** The interval between two polls: without a fault, with one, and while a node is starting. */
 const pollIntervalMs = { healthy: 5000, fault: 1000, starting: 200 };
 /** A node counts as starting during this many initial polls. */
-const startingPolls = 25;
+const startingPollCount = 25;
 
 /**
  * Polls the daemons of one chassis: whether ovs-vswitchd serves the integration bridge, and whether ovn-controller is
@@ -32,7 +31,7 @@ const startingPolls = 25;
  */
 export class ChassisSource extends PolledSource {
   readonly bridge: BridgeLink;
-  readonly #links: Readonly<Record<ChassisDaemon, DaemonLink>>;
+  readonly #connections: Readonly<Record<ChassisDaemon, DaemonLink>>;
   #fault: ChassisFault | null = null;
   #isEnabled = false;
   #hasBeenPolled = false;
@@ -43,8 +42,12 @@ export class ChassisSource extends PolledSource {
     super(options.now);
     const { sockets, daemons } = options;
     this.bridge = new BridgeLink(sockets, `${daemons.vswitchd.run}/br-int.mgmt`);
-    const link = (of: ChassisDaemon) => new DaemonLink(sockets, daemons[of], () => void this.poll());
-    this.#links = { controller: link('controller'), vswitchd: link('vswitchd'), database: link('database') };
+    const connectTo = (daemon: ChassisDaemon) => new DaemonLink(sockets, daemons[daemon], () => void this.poll());
+    this.#connections = {
+      controller: connectTo('controller'),
+      vswitchd: connectTo('vswitchd'),
+      database: connectTo('database'),
+    };
   }
 
   /** The fault that the last poll found. Null if it found none, and before the first poll. */
@@ -52,9 +55,9 @@ export class ChassisSource extends PolledSource {
     return this.#hasBeenPolled ? this.#fault : null;
   }
 
-  /** The version of ovn-controller (see `DaemonLink.version`). */
+  /** The version of ovn-controller, e.g. `25.03.0`. Null without a connection to it. */
   get version(): string | null {
-    return this.#links.controller.version;
+    return this.#connections.controller.version;
   }
 
   /** Whether the chassis has been polled and has no fault. */
@@ -79,7 +82,7 @@ export class ChassisSource extends PolledSource {
   override close(): void {
     super.close();
     this.bridge.close();
-    this.#links.controller.close();
+    this.#connections.controller.close();
   }
 
   /**
@@ -93,14 +96,14 @@ export class ChassisSource extends PolledSource {
 
   protected getPollIntervalMs(): number {
     if (this.fault === null) return pollIntervalMs.healthy;
-    return this.#pollCount < startingPolls ? pollIntervalMs.starting : pollIntervalMs.fault;
+    return this.#pollCount < startingPollCount ? pollIntervalMs.starting : pollIntervalMs.fault;
   }
 
   protected afterPoll(): void {
-    const isFirst = !this.#hasBeenPolled;
+    const isFirstPoll = !this.#hasBeenPolled;
     this.#hasBeenPolled = true;
     this.#pollCount += 1;
-    if (this.hasResultChanged(this.#fault, this.version) || isFirst) this.options.onChange();
+    if (this.hasResultChanged(this.#fault, this.version) || isFirstPoll) this.options.onChange();
   }
 
   /**
@@ -108,7 +111,7 @@ export class ChassisSource extends PolledSource {
    */
   async #checkDatabase(): Promise<ChassisFault | null> {
     if (this.options.hasDatabase()) return null;
-    const reason = await this.#links.database.diagnose();
+    const reason = await this.#connections.database.diagnose();
     return this.options.hasDatabase() ? null : { daemon: 'database', kind: reason };
   }
 
@@ -116,7 +119,7 @@ export class ChassisSource extends PolledSource {
    * Queries ovn-controller. It responds `connected` or `not connected`, and `running` or `paused` (ovn-controller(8)).
    */
   async #checkController(): Promise<ChassisFault | null> {
-    const responses = await this.#links.controller.query('connection-status', 'debug/status');
+    const responses = await this.#connections.controller.query('connection-status', 'debug/status');
     // A string instead of a list is the reason why the daemon did not respond.
     if (typeof responses === 'string') return { daemon: 'controller', kind: responses };
     const [connectionStatus, debugStatus] = responses;
@@ -126,17 +129,17 @@ export class ChassisSource extends PolledSource {
 
   /** Returns why the integration bridge does not respond, or null if it does. */
   async #checkBridge(): Promise<ChassisFault | null> {
-    // The tunnel probe has usually just used the bridge, which makes a separate request unnecessary.
+    // Any request updates `bridge.state`. The tunnel probe has usually just sent one. Otherwise, read the counters of
+    // no ports.
     const isUnusedSinceLastPoll = this.bridge.calls === this.#bridgeCallsAtLastPoll;
     if (isUnusedSinceLastPoll || this.bridge.state !== 'answers') await this.bridge.readReceivedCounts([]);
     this.#bridgeCallsAtLastPoll = this.bridge.calls;
     const { state } = this.bridge;
     if (state !== 'absent' && state !== 'silent') return null;
-    const reason = await this.#links.vswitchd.diagnose();
+    const reason = await this.#connections.vswitchd.diagnose();
     // The diagnosis `silent` means that the process of ovs-vswitchd runs. If the bridge's socket is absent all the
     // same, the bridge does not exist.
-    return reason === 'silent' && state === 'absent'
-      ? { daemon: 'vswitchd', kind: 'no-bridge' }
-      : { daemon: 'vswitchd', kind: reason };
+    const isBridgeMissing = reason === 'silent' && state === 'absent';
+    return isBridgeMissing ? { daemon: 'vswitchd', kind: 'no-bridge' } : { daemon: 'vswitchd', kind: reason };
   }
 }
