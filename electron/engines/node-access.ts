@@ -5,12 +5,12 @@ export const sigkillExitCode = 137;
 
 /** The outcome of a command that ran to completion in a node. */
 export interface ExecResult {
-  /** Exit code of the command; 124 or 137 with `timedOut` when it was killed at its deadline. */
+  /** If the command timed out, this is 124 or 137. */
   readonly exitCode: number;
   readonly stdout: string;
   readonly stderr: string;
   readonly timedOut: boolean;
-  /** Set if the command failed and the kernel's OOM killer killed it, or another process of the node, while it ran. */
+  /** Set if the command failed, and the kernel's OOM killer killed some process of the node while the command ran. */
   readonly outOfMemory?: true;
 }
 
@@ -22,11 +22,11 @@ export interface ExecOptions {
   /** Variables to set in addition to those of the node. */
   readonly environment?: Readonly<Record<string, string>>;
   /**
-   * Marks a read-only command whose caller tracks the node's state. If the node has just been paused, such a command
-   * times out instead of being refused.
+   * Marks a read-only command whose caller tracks the node's state. The engine then need not refuse it on a node that
+   * has just been paused, and it may time out instead.
    */
   readonly isPoll?: boolean;
-  /** The maximum number of characters retained from each stream; by default 16 Mi. */
+  /** Applies to stdout and stderr separately. The default is 16 × 1024 × 1024. */
   readonly outputLimit?: number;
   /** Called with each chunk of stdout and stderr as it arrives. */
   readonly onOutput?: (text: string) => void;
@@ -34,13 +34,13 @@ export interface ExecOptions {
 
 /** A running command in a node, with its streams. */
 export interface AttachedProcess {
-  /** Writes to stdin. @param sent called when more can be written. It may never be called if the command exits */
-  write(bytes: Uint8Array, sent?: () => void): void;
+  /** Writes to stdin. @param onDrain called when more can be written. It may never be called if the command exits */
+  write(bytes: Uint8Array, onDrain?: () => void): void;
   /** Closes stdin: the command sees end of file. */
   endInput(): void;
   /** Stdout, or with a tty everything the terminal prints. */
   onData(listener: (bytes: Uint8Array) => void): void;
-  /** Stderr; never called with a tty. */
+  /** Never called with a tty. */
   onError(listener: (bytes: Uint8Array) => void): void;
   /** Called once. `exitCode` is null when the node died or the connection broke. */
   onEnd(listener: (exitCode: number | null) => void): void;
@@ -78,8 +78,8 @@ export interface LargeFile {
 }
 
 /**
- * Runs commands in a node and copies files to and from it, given the node's id. This is all that observers, terminals
- * and logs need from an engine.
+ * Runs commands in a node, and copies files to and from it. `id` is always the node's id. This is all that observers,
+ * terminals and logs need from an engine.
  */
 export interface NodeAccess {
   /** Runs a command to completion. A non-zero exit code is returned, not thrown. @throws LabError 'node/not-running' */
@@ -91,7 +91,8 @@ export interface NodeAccess {
     files: readonly { readonly path: string; readonly content: string | Uint8Array; readonly mode: number }[],
   ): Promise<void>;
   /**
-   * Writes a file faster than a command in the node could. Other calls for that node may block meanwhile.
+   * Writes a file through the engine, if that is faster than a command in the node. Other calls for that node may block
+   * meanwhile.
    * @returns false, with nothing written, if the engine has no faster method
    * @throws LabError, which can leave a partial file behind
    */
@@ -107,8 +108,8 @@ export interface NodeAccess {
    */
   copyFolderFrom(id: string, path: string): Promise<ReadonlyMap<string, Uint8Array> | null>;
   /**
-   * Lists the names of all entries in a folder, including folders and links, whatever their size. Otherwise behaves
-   * like `copyFolderFrom`.
+   * Lists the names of all entries in a folder, including subfolders and symbolic links. Like `copyFolderFrom`, it
+   * works on a stopped node, and returns null if the path does not exist.
    */
   listFolder(id: string, path: string): Promise<readonly string[] | null>;
   stats(id: string): Promise<{ readonly cpuPercent: number; readonly memoryMiB: number }>;

@@ -28,25 +28,26 @@ async function bundleNodePrograms() {
   }
 }
 
-const inRoot = (...folders) => folders.map((folder) => join(root, folder));
-const commonSources = inRoot('package-lock.json', 'electron/setup/build.mjs');
+const resolveFromRoot = (...folders) => folders.map((folder) => join(root, folder));
+const commonSources = resolveFromRoot('package-lock.json', 'electron/setup/build.mjs');
 
 /**
  * Builds those parts of the app (backend, renderer, node programs) whose sources have changed. Returns a remark such as
  * `built backend`.
- * @param {import('./say.mjs').Run} run wraps the build, e.g. to print its duration; only called if something is stale
+ * @param {import('./say.mjs').Run} runStep wraps the build, e.g. to print its duration; only called if something is
+ *   stale
  * @param {readonly string[]} skippedParts the names of parts to leave out
  * @throws SetupError if this user may not write to the folder
  */
-export function ensureBuild(run = (_title, work) => work(), skippedParts = []) {
+export function ensureBuild(runStep = (_title, work) => work(), skippedParts = []) {
   return withLock(root, async () => {
     const staleParts = listStaleParts().filter(({ name }) => !skippedParts.includes(name));
     if (staleParts.length === 0) return 'up to date';
     assertProjectWritable(root);
-    return run('Building', async () => {
-      for (const { work, stamp, print } of staleParts) {
-        await work();
-        writeStamp(stamp, print);
+    return runStep('Building', async () => {
+      for (const { bundle, stampFile, fingerprint } of staleParts) {
+        await bundle();
+        writeStamp(stampFile, fingerprint);
       }
       return `built ${staleParts.map(({ name }) => name).join(', ')}`;
     });
@@ -54,39 +55,39 @@ export function ensureBuild(run = (_title, work) => work(), skippedParts = []) {
 }
 
 /**
- * Lists the parts that must be built again. For each part, `work` builds it, `print` is the fingerprint of its sources
- * now, and `stamp` is the file that stores the fingerprint of the last build.
+ * Lists the parts that must be built again. A part's stamp file stores the fingerprint that its sources had at the last
+ * build.
  */
 function listStaleParts() {
   const stampFolder = join(root, 'node_modules', '.cache', 'quorate');
   const parts = [
     {
       name: 'backend',
-      sources: inRoot('electron', 'shared'),
-      outputs: inRoot('dist/serve.js', 'dist/cli.js', 'dist/cli.cjs', 'dist/vm-owner.js', 'dist/job.js'),
-      work: bundleBackend,
+      sources: resolveFromRoot('electron', 'shared'),
+      outputs: resolveFromRoot('dist/serve.js', 'dist/cli.js', 'dist/cli.cjs', 'dist/vm-owner.js', 'dist/job.js'),
+      bundle: bundleBackend,
     },
     {
       name: 'renderer',
       // The renderer's bundle contains the manual.
-      sources: inRoot('renderer', 'shared', 'docs', 'README.md', 'resources/images', 'resources/recipes'),
-      outputs: inRoot('dist/renderer/index.html'),
-      work: bundleRenderer,
+      sources: resolveFromRoot('renderer', 'shared', 'docs', 'README.md', 'resources/images', 'resources/recipes'),
+      outputs: resolveFromRoot('dist/renderer/index.html'),
+      bundle: bundleRenderer,
     },
     {
       name: 'node programs',
-      sources: inRoot('resources/images', 'shared'),
-      outputs: inRoot('resources/images/microovn/dist', 'resources/images/openattic/dist'),
-      work: bundleNodePrograms,
+      sources: resolveFromRoot('resources/images', 'shared'),
+      outputs: resolveFromRoot('resources/images/microovn/dist', 'resources/images/openattic/dist'),
+      bundle: bundleNodePrograms,
     },
   ];
   return parts
     .map((part) => ({
       ...part,
-      stamp: join(stampFolder, part.name.replace(' ', '-')),
-      print: fingerprintSources([...part.sources, ...commonSources]),
+      stampFile: join(stampFolder, part.name.replace(' ', '-')),
+      fingerprint: fingerprintSources([...part.sources, ...commonSources]),
     }))
-    .filter(({ stamp, print, outputs }) => !isFresh(stamp, print, outputs));
+    .filter(({ stampFile, fingerprint, outputs }) => !isFresh(stampFile, fingerprint, outputs));
 }
 
 // If this file is run as a script rather than imported, it builds at once.

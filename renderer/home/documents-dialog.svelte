@@ -91,7 +91,7 @@
           <Tabs.Content value={one.name} class="document-text">
             <div class="head">
               <p class="note t12"><RichText text={one.note} /></p>
-              <CopyButton text={one.text} labelled />
+              <CopyButton text={one.text} showsLabel />
             </div>
             <!-- A region that scrolls must be reachable by keyboard. -->
             <!-- svelte-ignore a11y_no_noninteractive_tabindex -->

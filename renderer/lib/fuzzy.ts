@@ -6,9 +6,6 @@ export interface FuzzyMatch {
   readonly matchedIndices: readonly number[];
 }
 
-/**
- * The score of each kind of match: a whole word, the start of a word, a substring inside a word, or an abbreviation.
- */
 export const fuzzyScores = { whole: 10, start: 8, inside: 3, letters: 2 } as const;
 
 /**
@@ -16,14 +13,14 @@ export const fuzzyScores = { whole: 10, start: 8, inside: 3, letters: 2 } as con
  * inside a word, or as an abbreviation: some letters of one word (`dstry`), or initials. Letters that are scattered
  * over several words do not count, since they would find `help` in "Use the light theme".
  */
-export function findFuzzyMatch(word: string, text: string): FuzzyMatch | null {
-  const lower = text.toLowerCase();
-  return matchSubstring(word, lower) ?? matchAbbreviation(word, lower);
+export function findFuzzyMatch(searchWord: string, text: string): FuzzyMatch | null {
+  const lowerCaseText = text.toLowerCase();
+  return matchSubstring(searchWord, lowerCaseText) ?? matchAbbreviation(searchWord, lowerCaseText);
 }
 
 /** Finds a lower-case search word in a text, but only as a whole word. */
-export function findWholeWordMatch(word: string, text: string): FuzzyMatch | null {
-  const match = matchSubstring(word, text.toLowerCase());
+export function findWholeWordMatch(searchWord: string, text: string): FuzzyMatch | null {
+  const match = matchSubstring(searchWord, text.toLowerCase());
   return match?.score === fuzzyScores.whole ? match : null;
 }
 
@@ -32,15 +29,19 @@ const isWordCharacter = (character: string): boolean => /[\p{L}\p{N}]/u.test(cha
 /**
  * Finds the best occurrence of the word. An occurrence that starts inside another word needs at least three letters.
  */
-function matchSubstring(word: string, text: string): FuzzyMatch | null {
+function matchSubstring(searchWord: string, text: string): FuzzyMatch | null {
   let best: FuzzyMatch | null = null;
-  for (let at = text.indexOf(word); at >= 0; at = text.indexOf(word, at + 1)) {
-    const isAtWordStart = !isWordCharacter(text.charAt(at - 1));
-    const isAtWordEnd = !isWordCharacter(text.charAt(at + word.length));
-    const wordStartScore = isAtWordEnd ? fuzzyScores.whole : fuzzyScores.start;
-    const score = isAtWordStart ? wordStartScore : fuzzyScores.inside;
-    if ((isAtWordStart || word.length >= 3) && score > (best?.score ?? 0))
-      best = { score, matchedIndices: Array.from(word, (_letter, index) => at + index) };
+  for (
+    let startIndex = text.indexOf(searchWord);
+    startIndex >= 0;
+    startIndex = text.indexOf(searchWord, startIndex + 1)
+  ) {
+    const isAtWordStart = !isWordCharacter(text.charAt(startIndex - 1));
+    const isAtWordEnd = !isWordCharacter(text.charAt(startIndex + searchWord.length));
+    const scoreIfAtWordStart = isAtWordEnd ? fuzzyScores.whole : fuzzyScores.start;
+    const score = isAtWordStart ? scoreIfAtWordStart : fuzzyScores.inside;
+    if ((isAtWordStart || searchWord.length >= 3) && score > (best?.score ?? 0))
+      best = { score, matchedIndices: Array.from(searchWord, (_letter, index) => startIndex + index) };
   }
   return best;
 }
@@ -49,12 +50,12 @@ function matchSubstring(word: string, text: string): FuzzyMatch | null {
  * Matches the search word as an abbreviation: either of one word of the text, starting with its first letter (`dstry`
  * for `destroy`), or of the text's initials (`an` for `add node`).
  */
-function matchAbbreviation(word: string, text: string): FuzzyMatch | null {
+function matchAbbreviation(searchWord: string, text: string): FuzzyMatch | null {
   const textWords = [...text.matchAll(/\S+/g)];
   for (const { 0: textWord, index: wordStart } of textWords) {
     // Each letter is searched after the position of the previous letter. A letter that is not found gets -1.
     const positions: number[] = [];
-    for (const letter of word) {
+    for (const letter of searchWord) {
       const previousPosition = positions.at(-1) ?? -1;
       positions.push(textWord.indexOf(letter, previousPosition + 1));
     }
@@ -62,6 +63,9 @@ function matchAbbreviation(word: string, text: string): FuzzyMatch | null {
       return { score: fuzzyScores.letters, matchedIndices: positions.map((position) => wordStart + position) };
   }
   const initials = textWords.map(([textWord]) => textWord.charAt(0)).join('');
-  if (!initials.startsWith(word)) return null;
-  return { score: fuzzyScores.letters, matchedIndices: textWords.slice(0, word.length).map(({ index }) => index) };
+  if (!initials.startsWith(searchWord)) return null;
+  return {
+    score: fuzzyScores.letters,
+    matchedIndices: textWords.slice(0, searchWord.length).map(({ index }) => index),
+  };
 }

@@ -9,27 +9,29 @@
   }
   let { privileges }: Props = $props();
 
-  const text = words.recipe;
-  const rank = { host: 0, network: 1, usual: 2 } as const;
-  const marks = { host: 'danger', network: 'warn', usual: 'todo' } as const;
-  const sorted = $derived(privileges.toSorted((a, b) => rank[a.level] - rank[b.level]));
+  const recipeWords = words.recipe;
+  const sortOrderByLevel = { host: 0, network: 1, usual: 2 } as const;
+  const markByLevel = { host: 'danger', network: 'warn', usual: 'todo' } as const;
+  const sortedPrivileges = $derived(
+    privileges.toSorted((a, b) => sortOrderByLevel[a.level] - sortOrderByLevel[b.level]),
+  );
 </script>
 
-{#if sorted.length === 0}
-  <p class="sub">{text.noPrivileges}</p>
+{#if sortedPrivileges.length === 0}
+  <p class="sub">{recipeWords.noPrivileges}</p>
 {:else}
   <ul>
-    {#each sorted as { need, text: allows, reason, level, isNew } (need)}
+    {#each sortedPrivileges as { need, text: description, reason, level, isNew } (need)}
       <li class={level}>
-        <Mark kind={marks[level]} />
+        <Mark kind={markByLevel[level]} />
         <div>
           <p>
             <code>{need}</code>
-            {#if level !== 'usual'}<b>{text.levels[level]}</b>{/if}
-            {#if isNew}<b class="new">{text.isNew}</b>{/if}
+            {#if level !== 'usual'}<b>{recipeWords.levels[level]}</b>{/if}
+            {#if isNew}<b class="new">{recipeWords.isNew}</b>{/if}
           </p>
-          <p>{allows}</p>
-          <p class="sub t12">{text.reason(reason)}</p>
+          <p>{description}</p>
+          <p class="sub t12">{recipeWords.reason(reason)}</p>
         </div>
       </li>
     {/each}

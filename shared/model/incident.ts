@@ -8,6 +8,7 @@ import * as v from 'valibot';
  * - `no-effect`: writes are stored, but a program that acts on them does not work.
  * - `election`: writes wait for a leader.
  * - `possible`: nothing prevents writes.
+ * - `unknown`: the headline does not tell.
  */
 export const writeEffects = ['split', 'stopped', 'some', 'no-effect', 'election', 'possible', 'unknown'] as const;
 export type WriteEffect = (typeof writeEffects)[number];
@@ -19,25 +20,32 @@ export const storedIncident = v.object({
   at: v.number(),
   /** The last time that a fault was seen. */
   until: v.number(),
-  /** Whether the lab was then seen without faults. */
+  /** Whether the lab was seen without faults after `until`. */
   isRepaired: v.boolean(),
-  /** Set if the incident ended because a new fault began, and none of its own faults remained. */
+  /** Set if a new incident took over: a new fault began while none of this incident's faults remained. */
   isReplaced: v.optional(v.literal(true)),
-  /** The worst effect on writes that its headlines have implied. No client has measured it. */
+  /** The worst effect on writes during the incident, as implied by the headlines rather than measured. */
   writes: v.optional(v.picklist(writeEffects)),
-  /** E.g. `node-1 was killed`, with the software's own line, if it had one. Oldest first. */
+  /** Oldest first. */
   faults: v.array(
     v.object({
+      /** E.g. `node-1 was killed`. */
       happened: v.string(),
       at: v.number(),
+      /** What the product itself said about the fault, e.g. in its log. */
       quote: v.nullable(v.string()),
       kind: v.optional(v.picklist(['node', 'links', 'warning'])),
     }),
   ),
-  /**
-   * The headlines in the order in which they first appeared, each with its colour (`ground`) and the milliseconds for
-   * which it was observed.
-   */
-  headlines: v.array(v.object({ text: v.string(), ground: v.picklist(['none', 'warn', 'danger']), ms: v.number() })),
+  /** The headlines, in the order in which they first appeared. */
+  headlines: v.array(
+    v.object({
+      text: v.string(),
+      /** The background colour. */
+      ground: v.picklist(['none', 'warn', 'danger']),
+      /** How long the headline was observed. */
+      ms: v.number(),
+    }),
+  ),
 });
 export type StoredIncident = v.InferOutput<typeof storedIncident>;

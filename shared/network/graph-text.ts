@@ -17,13 +17,13 @@ export interface NetworkGraph {
     readonly ports: readonly GraphPort[];
   }[];
   readonly connections: readonly {
-    /** Ids of boxes. */
+    /** `from` and `to` are the ids of the two boxes. */
     readonly from: string;
     readonly to: string;
     readonly fromPort: string;
     readonly toPort: string;
     readonly addresses: readonly string[];
-    /** The node of its gateway, if it is a distributed gateway port. */
+    /** If one end is a distributed gateway port, the node on which that port is active. */
     readonly gateway: string | null;
     /** E.g. `edge-db disabled`, `no gateway`. */
     readonly faults: readonly string[];
@@ -41,24 +41,25 @@ export interface GraphPort extends Pick<SwitchPort, 'name' | 'type' | 'state'> {
 
 /** Builds the graph of a logical network, with each switch, router and port exactly once. */
 export function buildNetworkGraph(network: LogicalNetwork): NetworkGraph {
-  const [connections, ports] = [listPortConnections(network), indexPortsByName(network)];
+  const connections = listPortConnections(network);
+  const portsByName = indexPortsByName(network);
   const connectedPortIds = new Set(connections.flatMap(({ a, b }) => [a.port.id, b.port.id]));
-  const unconnected = <T extends { readonly id: string }>(ownPorts: readonly T[]) =>
-    ownPorts.filter(({ id }) => !connectedPortIds.has(id));
+  const filterUnconnected = <T extends { readonly id: string }>(ports: readonly T[]) =>
+    ports.filter(({ id }) => !connectedPortIds.has(id));
   const switches = network.switches.map((logicalSwitch) => ({
     id: logicalSwitch.id,
     kind: 'switch' as const,
     name: getRowTitle(logicalSwitch),
     subnets: logicalSwitch.subnets,
     faults: [],
-    ports: unconnected(logicalSwitch.ports).map((port) => ({
+    ports: filterUnconnected(logicalSwitch.ports).map((port) => ({
       name: port.name,
       type: port.type,
       state: port.state,
       addresses: port.ips,
       node: port.boundTo?.node ?? null,
       title: getRowTitle(port),
-      inTrunk: port.trunk === undefined ? '' : `VLAN ${port.trunk.tag} of ${portTitle(ports, port.trunk.parent)}`,
+      inTrunk: port.trunk === undefined ? '' : `VLAN ${port.trunk.tag} of ${portTitle(portsByName, port.trunk.parent)}`,
     })),
   }));
   const routers = network.routers.map((router) => ({
@@ -67,7 +68,7 @@ export function buildNetworkGraph(network: LogicalNetwork): NetworkGraph {
     name: getRowTitle(router),
     subnets: [],
     faults: [...(router.enabled ? [] : ['disabled']), ...chassisFaults(router.pinnedTo)],
-    ports: unconnected(router.ports).map(({ name, networks, enabled }) => ({
+    ports: filterUnconnected(router.ports).map(({ name, networks, enabled }) => ({
       name,
       type: '',
       state: enabled ? null : ('disabled' as const),
@@ -79,13 +80,13 @@ export function buildNetworkGraph(network: LogicalNetwork): NetworkGraph {
   }));
   return {
     boxes: [...routers, ...switches],
-    connections: connections.map((one) => toGraphConnection(one, network.southbound.answers)),
+    connections: connections.map((connection) => toGraphConnection(connection, network.southbound.answers)),
   };
 }
 
-/** Returns e.g. `node-2 down` if the node of this chassis does not run. */
-const chassisFaults = (place: ChassisPlace | null) =>
-  place?.runs === false ? [`${place.node ?? place.chassis} down`] : [];
+/** Returns a fault such as `node-2 down` if the node of this chassis is not running. */
+const chassisFaults = (chassisPlace: ChassisPlace | null) =>
+  chassisPlace?.runs === false ? [`${chassisPlace.node ?? chassisPlace.chassis} down`] : [];
 
 /** Says why a distributed gateway port does not work. Empty if it works, and for any other port. */
 function gatewayFaults({ gateways, activeOn }: RouterPort, southboundAnswers: boolean): readonly string[] {
@@ -96,14 +97,15 @@ function gatewayFaults({ gateways, activeOn }: RouterPort, southboundAnswers: bo
 
 /** Describes the connection of two ports. Its addresses and its gateway come from the ends that are router ports. */
 function toGraphConnection({ a, b }: PortConnection, southboundAnswers: boolean): NetworkGraph['connections'][number] {
-  const routerPorts = [a, b].flatMap((one) => (one.kind === 'router' ? [one.port] : []));
+  const routerPorts = [a, b].flatMap((end) => (end.kind === 'router' ? [end.port] : []));
+  const activeGatewayPort = routerPorts.find(({ activeOn }) => southboundAnswers && activeOn?.runs === true);
   return {
     from: a.owner.id,
     to: b.owner.id,
     fromPort: a.port.name,
     toPort: b.port.name,
     addresses: routerPorts.flatMap(({ networks }) => networks),
-    gateway: routerPorts.find(({ activeOn }) => southboundAnswers && activeOn?.runs === true)?.activeOn?.node ?? null,
+    gateway: activeGatewayPort?.activeOn?.node ?? null,
     faults: [
       ...[a, b].filter(isPortDisabled).map(({ port }) => `${port.name} disabled`),
       ...routerPorts.flatMap((port) => gatewayFaults(port, southboundAnswers)),
@@ -112,14 +114,14 @@ function toGraphConnection({ a, b }: PortConnection, southboundAnswers: boolean)
 }
 
 /**
- * Whether a port in a box is dangling: it should be connected to another port, but is not. A box only lists unconnected
- * ports, so every port there whose kind needs a peer is dangling.
+ * Whether a port of a box should be connected to another port. Since a box lists only unconnected ports, such a port is
+ * then shown as `not connected`.
  */
-const isDangling = (kind: 'switch' | 'router', { type }: GraphPort) =>
-  kind === 'router' || type === 'router' || type === 'switch';
+const needsPeer = (boxKind: 'switch' | 'router', { type }: GraphPort) =>
+  boxKind === 'router' || type === 'router' || type === 'switch';
 
 /** The text in a box: its name and subnets, its faults, and a line for each port. */
-const boxLines = ({ kind, name, subnets, faults, ports }: NetworkGraph['boxes'][number]) => [
+const listBoxLines = ({ kind, name, subnets, faults, ports }: NetworkGraph['boxes'][number]) => [
   [name, ...subnets].join(' '),
   ...faults,
   ...ports.map((port) =>
@@ -127,7 +129,7 @@ const boxLines = ({ kind, name, subnets, faults, ports }: NetworkGraph['boxes'][
       port.title,
       ...port.addresses,
       port.inTrunk,
-      isDangling(kind, port) ? 'not connected' : port.type,
+      needsPeer(kind, port) ? 'not connected' : port.type,
       port.node ?? '',
       port.state === 'up' ? '' : (port.state ?? ''),
     ]
@@ -136,7 +138,7 @@ const boxLines = ({ kind, name, subnets, faults, ports }: NetworkGraph['boxes'][
   ),
 ];
 
-const connectionLines = ({ addresses, gateway, faults }: NetworkGraph['connections'][number]) => [
+const listConnectionLines = ({ addresses, gateway, faults }: NetworkGraph['connections'][number]) => [
   ...addresses,
   ...(gateway === null ? [] : [`gateway on ${gateway}`]),
   ...faults,
@@ -152,15 +154,18 @@ export function renderDot({ boxes, connections }: NetworkGraph): string {
       .replace(/["\\]/g, '\\$&')
       .replaceAll('&', '&amp;')
       .replace(/\p{Cc}/gu, ' ');
-  const label = (lines: readonly string[], end: string) =>
-    `label="${lines.map((line) => escape(line) + end).join('')}"`;
+  const formatLabel = (lines: readonly string[], lineEnd: string) =>
+    `label="${lines.map((line) => escape(line) + lineEnd).join('')}"`;
   return [
     'graph network {',
     ...boxes.map(
       (box) =>
-        `  "${box.id}" [shape=box${box.kind === 'router' ? ', style=rounded' : ''}, ${label(boxLines(box), '\\l')}];`,
+        `  "${box.id}" [shape=box${box.kind === 'router' ? ', style=rounded' : ''}, ${formatLabel(listBoxLines(box), '\\l')}];`,
     ),
-    ...connections.map((one) => `  "${one.from}" -- "${one.to}" [${label(connectionLines(one), '\\n')}];`),
+    ...connections.map(
+      (connection) =>
+        `  "${connection.from}" -- "${connection.to}" [${formatLabel(listConnectionLines(connection), '\\n')}];`,
+    ),
     '}',
   ].join('\n');
 }
@@ -175,19 +180,19 @@ export function renderMermaid({ boxes, connections }: NetworkGraph): string {
       /[^\p{L}\p{N} ./-]/gu,
       (character) => `#${/\p{Cc}/u.test(character) ? 32 : character.codePointAt(0)};`,
     );
-  const label = (lines: readonly string[]) => `"${lines.map(escape).join('<br>')}"`;
+  const formatLabel = (lines: readonly string[]) => `"${lines.map(escape).join('<br>')}"`;
   const mermaidIds = new Map(boxes.map(({ id, kind }, index) => [id, `${kind}${index + 1}`]));
   return [
     'flowchart TB',
     ...boxes.map((box) => {
-      const boxLabel = label(boxLines(box));
+      const boxLabel = formatLabel(listBoxLines(box));
       // `([…])` is a rounded box, and `[…]` a square one.
       const shape = box.kind === 'router' ? `([${boxLabel}])` : `[${boxLabel}]`;
       return `  ${mermaidIds.get(box.id)}${shape}`;
     }),
-    ...connections.map((one) => {
-      const lines = connectionLines(one);
-      return `  ${mermaidIds.get(one.from)} ---${lines.length === 0 ? '' : `|${label(lines)}|`} ${mermaidIds.get(one.to)}`;
+    ...connections.map((connection) => {
+      const lines = listConnectionLines(connection);
+      return `  ${mermaidIds.get(connection.from)} ---${lines.length === 0 ? '' : `|${formatLabel(lines)}|`} ${mermaidIds.get(connection.to)}`;
     }),
   ].join('\n');
 }

@@ -1,43 +1,43 @@
 import type { Millis } from './common.ts';
 
-/** The result of a drill. Times are relative to the fault. */
+/** The result of a drill. Fields of the type `Millis` are timestamps. Fields called `ms` are relative to the fault. */
 export interface Drill {
   readonly lab: string;
-  /** Kind of the recipe, so that drills of different recipes can be compared. */
+  /** The recipe's name, such as `postgres`. */
   readonly recipe: string;
   /** How clients reach the servers, if the recipe has several routes, e.g. `vip` or `haproxy`. */
   readonly way?: string;
-  /** How the node was broken. `process`: only its database server was killed. */
+  /** The injected fault. `process` kills only the node's database server. */
   readonly fault: 'kill' | 'pause' | 'cut' | 'process';
   readonly target: {
     /** The value of `--target`. */
     readonly asked: string;
-    /** The node that was broken. */
+    /** The node that got the fault. */
     readonly node: string;
-    /** Whether it was the leader. */
+    /** Whether that node was the leader. */
     readonly led: boolean;
   };
   /** Title of the database that the canary writes to. */
   readonly database: string;
-  /** When the fault was started. Null before that. */
+  /** When the injection of the fault began. Null before that. */
   readonly at: Millis | null;
   /** Null until the drill has ended. */
   readonly outcome: Outcome | null;
-  /** When a drill ended without an outcome, because it was cancelled or failed. */
+  /** When the drill was cancelled or failed. It then has no outcome. */
   readonly stoppedAt?: Millis;
-  /** In chronological order. */
+  /** The events of the drill, in chronological order. */
   readonly laps: readonly Lap[];
-  /** The writes of the canary, the drill's main test client. `lost` also includes the writes of the other clients. */
+  /** The writes of the canary. `lost` also includes the writes of the per-node clients in `clients`. */
   readonly writes: {
     readonly attempted: number;
     readonly acknowledged: number;
-    /** Refused, timed out, or there was no server to write to. */
+    /** Writes that were refused, timed out, or had no server to go to. */
     readonly failed: number;
-    /** Null until the writes were checked. */
+    /** Null until the writes have been read back. */
     readonly lost: readonly LostWrite[] | null;
-    /** When the writes were checked. */
+    /** When the writes were read back. */
     readonly checkedAt?: Millis;
-    /** Rows whose write was never acknowledged. They show that a write without a response can still succeed. */
+    /** The number of writes that were stored although the client got no acknowledgement. */
     readonly unacknowledged: number | null;
     /**
      * Longest time between two acknowledged writes, in milliseconds. Null until a write is acknowledged after
@@ -47,7 +47,10 @@ export interface Drill {
     /** Why the last failed write failed. */
     readonly why: string | null;
   };
-  /** The client on each node, which only uses the server there. Missing in results of earlier versions. */
+  /**
+   * One further test client on each node, which writes only to that node's server. Missing in results of earlier
+   * versions.
+   */
   readonly clients?: readonly DrillClient[];
   readonly reads: readonly ReadState[];
   readonly canary: {
@@ -57,24 +60,38 @@ export interface Drill {
     readonly every: number;
     readonly ticks: readonly Tick[];
   };
-  /** Null if the lab has no suitable ports, or `ping` printed nothing. */
+  /** The pings that test the data path. Null if the lab has no suitable ports, or `ping` printed nothing. */
   readonly path: Pings | null;
-  /** Why the canary's rows could not be removed, or null if they were. The next drill removes leftover rows. */
+  /**
+   * Why the canary's rows were left in the database, or null if they were removed. The next drill removes leftover
+   * rows.
+   */
   readonly left: string | null;
-  /** Whether the broken node was brought back. */
+  /** Whether the fault was repaired. */
   readonly restored: boolean;
-  /** When it was brought back. */
+  /** When the fault was repaired. */
   readonly restoredAt?: Millis;
-  /** The commands that bring the node back. `on` is `engine` or a node. Empty if a supervisor restarts the server. */
+  /**
+   * The commands that repair the fault. `on` says where each runs: `engine`, or a node's name. Empty if a supervisor
+   * restarts the server.
+   */
   readonly remedy: readonly { readonly on: string; readonly line: string }[];
 }
 
 /** An event during a drill. */
 export interface Lap {
   /**
-   * `last-write`, `broken` (the fault was applied), `closed` (the canary's connection to the target),
-   * `candidate`, `leader` (the new one, or the promotion), `address` (the address that clients write to moved),
-   * `promote` (a promotion by hand started), `gateway` (one of OVN's has moved), `first-write`, `settled`.
+   * What happened:
+   * - `last-write`: the last acknowledged write before the outage
+   * - `broken`: the fault was injected
+   * - `closed`: the canary's connection to the target was closed
+   * - `candidate`: a server began an election
+   * - `leader`: a new leader was elected or promoted
+   * - `address`: the address that clients write to moved
+   * - `promote`: a manual promotion began
+   * - `gateway`: an OVN gateway moved
+   * - `first-write`: the first acknowledged write after the outage
+   * - `settled`: the roles are stable again
    */
   readonly id: string;
   readonly title: string;
@@ -82,7 +99,7 @@ export interface Lap {
   readonly ms: number;
 }
 
-/** One write of the canary (the drill's test client), or one ping. */
+/** One write of the canary, or one ping. */
 export interface Tick {
   /** When it was sent, in milliseconds after the fault. */
   readonly ms: number;
@@ -109,19 +126,22 @@ export interface DrillClient {
   readonly refused: number;
   /** Writes that got no response in time. */
   readonly unknown: number;
-  /** Null until the writes were checked. */
+  /** Null until the writes have been read back. */
   readonly lost: number | null;
 }
 
-/** Whether a server has the canary's last acknowledged row. `stale`: it responds, but does not have it. */
+/**
+ * Whether a server has the canary's last acknowledged row. A `stale` server responds without that row, and a `silent`
+ * one does not respond.
+ */
 export interface ReadState {
   readonly node: string;
   readonly state: 'current' | 'stale' | 'silent';
 }
 
 /**
- * `recovered`: writes failed and work again. `uninterrupted`: no write failed. `limit`: writes did not work again, or
- * the roles were not stable, before the timeout.
+ * `recovered`: writes failed and work again. `uninterrupted`: no write failed. `limit`: the drill timed out before
+ * writes worked again and the roles were stable.
  */
 export type Outcome = 'recovered' | 'uninterrupted' | 'limit';
 
@@ -130,12 +150,13 @@ export interface Pings {
   /** Ports, e.g. `vm2` and `vm3`. */
   readonly from: string;
   readonly to: string;
-  /** Number of pings since the fault. `answered`: the response arrived before the next ping was sent. */
+  /** The number of pings since the fault. */
   readonly sent: number;
+  /** How many of them got their response before the next ping was sent. */
   readonly answered: number;
   /**
-   * The longest interruption since the fault: the milliseconds between the last answered ping before it and the first
-   * one after it. Missing if no ping was missed, or the interruption has not ended.
+   * The longest interruption since the fault, in milliseconds from one answered ping to the next. Missing if no ping
+   * was missed, or the interruption has not ended.
    */
   readonly gap?: number;
   /** All pings, including those before the fault. */

@@ -1,38 +1,41 @@
 import { hasVotes, type DatabaseView, type Replica } from '../model/database.ts';
 
 /**
- * Lists the voters that respond, but belong to another cluster than the rest of the lab, e.g. after a start with empty
- * data. Such *foreign* replicas acknowledge writes that the others never see. The lab's own cluster is the one whose
- * member list has most of the lab's nodes.
+ * Lists the *foreign* replicas: those that respond, but belong to another cluster than the rest of the lab, e.g. after
+ * a start with empty data. They acknowledge writes that the others never see. Only a database with elections can have
+ * them.
  */
 export function listForeignReplicas(database: DatabaseView): readonly Replica[] {
   if (!hasVotes(database)) return [];
-  const marked = database.replicas.filter(({ foreign }) => foreign === true);
-  if (marked.length > 0) return marked;
-  // A joining server accepts no writes, and may not know its cluster yet.
-  const running = database.replicas.filter(({ answers, kind }) => answers && kind !== 'none' && kind !== 'joining');
-  const listInOtherClusters = (one: Replica) =>
-    running.filter((other) => other !== one && areInDifferentClusters(database, one, other));
-  const countListedNodes = ({ servers }: Replica) => servers.filter(({ node }) => node !== null).length;
-  // The reference server stands for the lab's own cluster: the server that lists most nodes, or in a tie, the one with
-  // the fewest servers in other clusters.
-  const [referenceServer] = running.toSorted(
-    (a, b) =>
-      countListedNodes(b) - countListedNodes(a) || listInOtherClusters(a).length - listInOtherClusters(b).length,
+  const alreadyMarked = database.replicas.filter(({ foreign }) => foreign === true);
+  if (alreadyMarked.length > 0) return alreadyMarked;
+  // A joining replica accepts no writes, and may not know its cluster yet.
+  const clusteredReplicas = database.replicas.filter(
+    ({ answers, kind }) => answers && kind !== 'none' && kind !== 'joining',
   );
-  return referenceServer === undefined ? [] : listInOtherClusters(referenceServer);
+  const listInOtherClusters = (replica: Replica) =>
+    clusteredReplicas.filter((other) => other !== replica && areInDifferentClusters(database, replica, other));
+  const countLabNodesInMemberList = ({ servers: memberList }: Replica) =>
+    memberList.filter(({ node }) => node !== null).length;
+  // The lab's own cluster is that of the replica whose member list has the most nodes of the lab. In a tie, it is that
+  // of the replica from which the fewest others differ.
+  const [replicaOfOwnCluster] = clusteredReplicas.toSorted(
+    (a, b) =>
+      countLabNodesInMemberList(b) - countLabNodesInMemberList(a) ||
+      listInOtherClusters(a).length - listInOtherClusters(b).length,
+  );
+  return replicaOfOwnCluster === undefined ? [] : listInOtherClusters(replicaOfOwnCluster);
 }
 
 /**
- * Returns the database with the servers of other clusters marked as `foreign` non-voters, whatever their role in their
- * own cluster.
- * @param nodes the foreign nodes, if the recipe knows them better than {@link listForeignReplicas}
+ * Returns the database with the foreign replicas marked as non-voters, whatever their role in their own cluster.
+ * @param foreignNodes their nodes, if the recipe knows them better than {@link listForeignReplicas}
  */
 export function markForeignReplicas(
-  view: DatabaseView,
-  nodes: readonly string[] = listForeignReplicas(view).map(({ node }) => node),
+  database: DatabaseView,
+  foreignNodes: readonly string[] = listForeignReplicas(database).map(({ node }) => node),
 ): DatabaseView {
-  if (nodes.length === 0) return view;
+  if (foreignNodes.length === 0) return database;
   const foreignFields = {
     kind: 'spare',
     votes: false,
@@ -42,23 +45,30 @@ export function markForeignReplicas(
     foreign: true,
   } as const;
   return {
-    ...view,
-    replicas: view.replicas.map((one) => (nodes.includes(one.node) ? { ...one, ...foreignFields } : one)),
+    ...database,
+    replicas: database.replicas.map((replica) =>
+      foreignNodes.includes(replica.node) ? { ...replica, ...foreignFields } : replica,
+    ),
   };
 }
 
 /**
- * Whether two servers belong to different clusters. Their cluster ids decide if both are known. Otherwise the clusters
- * differ if each server is connected to a majority, and neither lists the other.
+ * Whether two replicas belong to different clusters. Their cluster ids decide if both are known. Otherwise the clusters
+ * differ if each replica is connected to a majority, and neither has the other in its member list.
  */
 function areInDifferentClusters({ traits }: DatabaseView, a: Replica, b: Replica): boolean {
   if (a.clusterId !== null && b.clusterId !== null) return a.clusterId !== b.clusterId;
-  // In a leaderless database, a server may only list the peers that it has met so far, so an omission proves nothing.
+  // In a leaderless database, a replica may only list the peers that it has met so far, so an omission proves nothing.
   if (traits.leaderless === true) return false;
-  // Whether the first server is connected to its cluster, and its list of servers lacks the second server.
-  const omits = ({ servers, connected }: Replica, { serverId, node }: Replica) =>
+  return isConnectedWithout(a, b) && isConnectedWithout(b, a);
+}
+
+/** Whether `replica` is connected to a majority of a cluster that does not have `other` as a member. */
+function isConnectedWithout(replica: Replica, other: Replica): boolean {
+  const { servers: memberList, connected } = replica;
+  return (
     connected === true &&
-    servers.length > 0 &&
-    servers.every((server) => (serverId === null ? server.node !== node : server.id !== serverId));
-  return omits(a, b) && omits(b, a);
+    memberList.length > 0 &&
+    memberList.every((member) => (other.serverId === null ? member.node !== other.node : member.id !== other.serverId))
+  );
 }

@@ -3,17 +3,17 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import type { Millis } from '../../../shared/model/observed.ts';
 import { computeVerdict } from '../../../shared/verdict/verdict.ts';
 
-/**
- * `poll`: the interval between checks whether the snapshot has finished, which no engine reports. `recover`: how long
- * the servers get to respond again afterwards.
- */
-const timesMs = { poll: 1000, recover: 15_000 } as const;
+/** No engine reports the end of a snapshot, so it is polled. */
+const pollIntervalMs = 1000;
+/** How long the servers get to respond again after a snapshot. */
+const recoveryTimeoutMs = 15_000;
+const longAgo: Millis = 0;
 
 /** A snapshot in progress, for which a process of this machine has paused the nodes. */
 export interface SnapshotInProgress {
   readonly name: string;
   readonly since: Millis;
-  /** True if it is a run of this backend, which the flight recorder already knows. */
+  /** True if this backend takes the snapshot. The flight recorder then knows about it already. */
   readonly isOwnRun: boolean;
 }
 
@@ -33,15 +33,15 @@ export class SnapshotMask {
   #viewBeforeSnapshot: LabView | null = null;
   #pausedNodeIds: readonly string[] = [];
   #snapshot: SnapshotInProgress | null = null;
-  /** When the last snapshot finished. It is 0 once the lab has recovered, so that the recovery time counts as over. */
-  #endedAt: Millis = 0;
+  /** When the last snapshot finished. Once the lab has recovered, this is reset to `longAgo`. */
+  #endedAt: Millis = longAgo;
   #isPolling = false;
   #isClosed = false;
   #timer: NodeJS.Timeout | undefined;
 
   constructor(private readonly dependencies: SnapshotMaskDependencies) {}
 
-  /** False while it is not known why a node is paused. No view is sent then. */
+  /** False while the first poll after a pause is pending. No view is sent then. */
   get isKnown(): boolean {
     return !this.#isPolling || this.#snapshot !== null;
   }
@@ -50,25 +50,21 @@ export class SnapshotMask {
   follow(nodes: readonly { readonly id: string; readonly state: string }[]): void {
     const previouslyPausedIds = this.#pausedNodeIds;
     this.#pausedNodeIds = nodes.filter(({ state }) => state === 'paused').map(({ id }) => id);
-    if (
-      this.#snapshot === null &&
-      !this.#isPolling &&
-      this.#pausedNodeIds.some((id) => !previouslyPausedIds.includes(id))
-    )
-      void this.#poll();
+    const isAnyNewlyPaused = this.#pausedNodeIds.some((id) => !previouslyPausedIds.includes(id));
+    if (this.#snapshot === null && !this.#isPolling && isAnyNewlyPaused) void this.#poll();
   }
 
   /**
-   * Returns the view, masked if a snapshot is the cause of its state.
-   * @param isSettled every source has responded or timed out
+   * Returns the view, masked during a snapshot and the recovery after it.
+   * @param isSettled whether every source has responded or timed out
    */
   mark(view: LabView, isSettled: boolean): LabView {
     const viewBeforeSnapshot = this.#viewBeforeSnapshot;
     const isRecoveryOver = () =>
-      view.at - this.#endedAt > timesMs.recover || (isSettled && hasRecovered(viewBeforeSnapshot, view));
+      view.at - this.#endedAt > recoveryTimeoutMs || (isSettled && hasRecovered(viewBeforeSnapshot, view));
     if (this.#snapshot === null && isRecoveryOver()) {
-      // Stop masking, and remember this view for the next snapshot.
-      this.#endedAt = 0;
+      // The view needs no mask. Store it for the next snapshot.
+      this.#endedAt = longAgo;
       if (this.isKnown && isSettled) this.#viewBeforeSnapshot = view;
       return view;
     }
@@ -105,9 +101,9 @@ export class SnapshotMask {
       onStartOrEnd('end', previousSnapshot);
       this.#endedAt = now();
     }
-    // During the snapshot, poll again. After it, request a view for when the recovery time is over.
-    if (this.#snapshot !== null) this.#timer = setTimeout(() => void this.#poll(), timesMs.poll).unref();
-    else if (previousSnapshot !== null) this.#timer = setTimeout(onChange, timesMs.recover + 1).unref();
+    // During the snapshot, poll again. After it, schedule a new view for the end of the recovery timeout.
+    if (this.#snapshot !== null) this.#timer = setTimeout(() => void this.#poll(), pollIntervalMs).unref();
+    else if (previousSnapshot !== null) this.#timer = setTimeout(onChange, recoveryTimeoutMs + 1).unref();
     onChange();
   }
 }
@@ -117,9 +113,9 @@ export class SnapshotMask {
  * from before the snapshot, the lab must be healthy.
  */
 function hasRecovered(viewBeforeSnapshot: LabView | null, view: LabView): boolean {
-  const [verdictBefore, verdictNow] = [viewBeforeSnapshot, view].map(
-    (one) => one && computeVerdict({ ...one, state: 'complete' }, 0),
-  );
+  const getVerdict = (labView: LabView) => computeVerdict({ ...labView, state: 'complete' }, 0);
+  const verdictBefore = viewBeforeSnapshot === null ? null : getVerdict(viewBeforeSnapshot);
+  const verdictNow = getVerdict(view);
   if (viewBeforeSnapshot === null) return verdictNow?.healthy === true;
   return (
     verdictBefore?.text === verdictNow?.text &&

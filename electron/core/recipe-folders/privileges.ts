@@ -3,8 +3,9 @@ import type { Privilege } from '../../../shared/model/recipe.ts';
 import type { NodeCapability } from '../../engines/specs.ts';
 
 /**
- * Quorate's own description of what `engines/docker/needs.ts` grants for each need (a privilege that a recipe requests
- * for its nodes). The author supplies only the reason, so a recipe cannot understate what it gets.
+ * A *need* is a privilege that a recipe requests for its nodes. This table describes what `engines/docker/needs.ts`
+ * grants for each. The recipe's author supplies only the reason, so a recipe cannot understate what it gets.
+ * The level `host` marks the needs that weaken the isolation between a node and its host.
  */
 const needDescriptions: Readonly<Record<NodeCapability, Pick<ReviewedPrivilege, 'text' | 'level'>>> = {
   'low-ports': { level: 'usual', text: 'NET_BIND_SERVICE: listen on ports below 1024' },

@@ -13,7 +13,7 @@ import { readSidecarFaults } from './sidecars/sidecar-faults.ts';
 
 /** The fields that Quorate reads from the inspection of a container. */
 interface InspectedContainer extends Pick<ContainerInspectInfo, 'Id' | 'Name' | 'Created'> {
-  /** The times are `0001-01-01T00:00:00Z` if it was never started. */
+  /** A time that has not occurred yet is `0001-01-01T00:00:00Z`. */
   readonly State: Pick<ContainerInspectInfo['State'], 'Status' | 'ExitCode' | 'StartedAt' | 'FinishedAt'>;
   readonly Config: Pick<ContainerInspectInfo['Config'], 'Labels'>;
   readonly HostConfig: Pick<ContainerInspectInfo['HostConfig'], 'Memory'>;
@@ -23,10 +23,10 @@ interface InspectedContainer extends Pick<ContainerInspectInfo, 'Id' | 'Name' | 
 }
 
 /**
- * Lists the nodes, in any state, and the networks of one lab or all labs. If the engine fails, that is reported in
- * `missing`.
+ * Lists the nodes, in any state, and the networks of one lab or all labs. If the engine fails, both lists are empty,
+ * and `missing` holds the error message.
  */
-export async function listDockerResources(api: DockerApi, engine: string, lab?: string): Promise<FoundResources> {
+export async function listDockerResources(api: DockerApi, engineName: string, lab?: string): Promise<FoundResources> {
   try {
     const [nodes, networks, sidecars] = await Promise.all([
       listNodes(api, lab),
@@ -41,35 +41,35 @@ export async function listDockerResources(api: DockerApi, engine: string, lab?: 
     return { nodes, networks: addLinksToNetworks({ networks, nodes }, storedFaults), missing: [] };
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
-    return { nodes: [], networks: [], missing: [`${engine}: ${error.message}`] };
+    return { nodes: [], networks: [], missing: [`${engineName}: ${error.message}`] };
   }
 }
 
 /** Lists the nodes of one lab or all labs, in any state, sorted by name. */
 export async function listNodes(api: DockerApi, lab?: string): Promise<readonly FoundNode[]> {
   const filters = { label: [lab === undefined ? labelKeys.lab : `${labelKeys.lab}=${lab}`] };
-  const listed = await api.withClient({ purpose: 'list nodes' }, (docker) =>
+  const summaries = await api.withClient({ purpose: 'list nodes' }, (docker) =>
     docker.listContainers({ all: true, filters }),
   );
-  const nodes = await Promise.all(listed.map((container) => inspectListed(api, container)));
+  const nodes = await Promise.all(summaries.map((summary) => inspectOrMarkUnreachable(api, summary)));
   return nodes.filter((node) => node !== null).sort((a, b) => compareNames(a.name, b.name));
 }
 
 /**
- * Inspects a listed container. Docker can hang for a single container; that node is then reported as unreachable, so
- * that it does not hide all the others.
+ * Inspects a container from the engine's list. If Docker hangs for this container, the node is built from the list
+ * entry alone, with Quorate's own status `unreachable`, so that it does not hide all the others.
  */
-async function inspectListed(api: DockerApi, listed: ContainerInfo): Promise<FoundNode | null> {
+async function inspectOrMarkUnreachable(api: DockerApi, summary: ContainerInfo): Promise<FoundNode | null> {
   try {
-    return await inspectNode(api, listed.Id);
+    return await inspectNode(api, summary.Id);
   } catch (error) {
     if (!(error instanceof EngineTimeoutError)) throw error;
-    return readNode({
-      ...listed,
-      Name: listed.Names[0] ?? '',
-      Created: new Date(listed.Created * 1000).toISOString(),
+    return toFoundNode({
+      ...summary,
+      Name: summary.Names[0] ?? '',
+      Created: new Date(summary.Created * 1000).toISOString(),
       State: { Status: 'unreachable', ExitCode: 0, StartedAt: '', FinishedAt: '' },
-      Config: { Labels: listed.Labels },
+      Config: { Labels: summary.Labels },
       HostConfig: { Memory: 0 },
     });
   }
@@ -78,7 +78,7 @@ async function inspectListed(api: DockerApi, listed: ContainerInfo): Promise<Fou
 /** Inspects one node. Returns null if it is gone or was not created by Quorate. */
 export async function inspectNode(api: DockerApi, id: string): Promise<FoundNode | null> {
   try {
-    return readNode(
+    return toFoundNode(
       await api.withClient({ purpose: 'inspect the node' }, (docker) => docker.getContainer(id).inspect()),
     );
   } catch (error) {
@@ -88,24 +88,25 @@ export async function inspectNode(api: DockerApi, id: string): Promise<FoundNode
 }
 
 /**
- * Converts a container into a node. Returns null if its `lab` label is missing or empty. The label is empty on a
- * container that somebody started by hand from a snapshot's image.
+ * Converts a container into a node. Returns null if the container is not a node: its `lab` label is missing, or is
+ * empty because somebody started it by hand from a snapshot's image.
  */
-function readNode(container: InspectedContainer): FoundNode | null {
+function toFoundNode(container: InspectedContainer): FoundNode | null {
   const labels = container.Config.Labels ?? {};
   const lab = labels[labelKeys.lab];
   if (lab === undefined || lab === '') return null;
   const containerState = toNodeState(container.State.Status);
-  // A node that was stopped when its snapshot was taken is reported as stopped after a restore, although its new
-  // container has never run.
-  const state = containerState === 'created' && labels[labelKeys.idle] !== undefined ? 'stopped' : containerState;
+  // After a restore, a node that was stopped in the snapshot is reported as stopped, although its new container has
+  // never run.
+  const wasStoppedInSnapshot = labels[labelKeys.idle] !== undefined;
+  const state = containerState === 'created' && wasStoppedInSnapshot ? 'stopped' : containerState;
   const name = container.Name.replace(/^\//, '');
   const labelledAddresses = parseAddressLabel(labels);
   const networks = Object.entries(container.NetworkSettings.Networks ?? {});
   const macs = networks.flatMap(([network, endpoint]) =>
     endpoint?.MacAddress ? [[network, endpoint.MacAddress] as const] : [],
   );
-  const timeByState = {
+  const enteredStateAt = {
     created: container.Created,
     running: container.State.StartedAt,
     stopped: container.State.FinishedAt,
@@ -118,7 +119,7 @@ function readNode(container: InspectedContainer): FoundNode | null {
     state,
     since:
       containerState === 'created' || containerState === 'running' || containerState === 'stopped'
-        ? parseTime(timeByState[containerState])
+        ? parseTime(enteredStateAt[containerState])
         : null,
     exitCode: containerState === 'stopped' ? container.State.ExitCode : null,
     createdAt: parseTime(container.Created) ?? 0,
@@ -155,6 +156,7 @@ function toNodeState(status: string): NodeState {
   }
 }
 
+/** Returns null for an empty time, and for one that has not occurred yet. */
 function parseTime(iso: string): number | null {
   const millis = Date.parse(iso);
   return Number.isNaN(millis) || millis <= 0 ? null : millis;

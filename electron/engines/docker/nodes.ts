@@ -16,18 +16,19 @@ import { getSavedImageTag } from '../snapshot-names.ts';
 import { LabError } from '../../../shared/errors.ts';
 
 /**
- * Builds the body of `POST /containers/create` for a node: only the capabilities it needs, no new privileges, an init
- * process that reaps zombies, and limits on memory (without swap), processes, open files and log size. A limit of 0
- * means unlimited. `/run` is a tmpfs, and so empty at each start, because start scripts trust stale pid files.
+ * Builds the body of `POST /containers/create` for a node. The node gets only the capabilities that it needs, no new
+ * privileges, and an init process that reaps zombies. Its memory (without swap), processes, open files and log size are
+ * limited, where 0 means unlimited.
+ * `/run` is a tmpfs, so that start scripts never find a stale pid file.
  */
-export function buildContainerBody(spec: NodeSpec, kind: 'docker' | 'podman'): ContainerCreateOptions {
+export function buildContainerBody(spec: NodeSpec, engineKind: 'docker' | 'podman'): ContainerCreateOptions {
   const firstNetwork = spec.networks[0];
   const memoryBytes = spec.memoryMiB * 1024 * 1024;
   const addresses = Object.fromEntries(spec.networks.map(({ name, address }) => [name, address]));
   return {
     Image:
       spec.snapshot === undefined ? spec.image : getSavedImageTag({ lab: spec.lab, name: spec.snapshot }, spec.node),
-    ...(needsExplicitRootUser(spec.needs, kind) ? { User: 'root' } : {}),
+    ...(needsExplicitRootUser(spec.needs, engineKind) ? { User: 'root' } : {}),
     Hostname: spec.hostname ?? spec.node,
     Env: Object.entries(spec.environment).map(([name, value]) => `${name}=${value}`),
     Labels: {
@@ -41,8 +42,8 @@ export function buildContainerBody(spec: NodeSpec, kind: 'docker' | 'podman'): C
     },
     HostConfig: {
       NetworkMode: firstNetwork?.name ?? 'none',
-      ...buildCapabilityConfig(spec.needs, kind),
-      Sysctls: buildNetworkSysctls(spec, kind),
+      ...buildCapabilityConfig(spec.needs, engineKind),
+      Sysctls: buildNetworkSysctls(spec, engineKind),
       Init: true,
       ...(spec.hosts === undefined
         ? {}
@@ -52,7 +53,7 @@ export function buildContainerBody(spec: NodeSpec, kind: 'docker' | 'podman'): C
       MemorySwap: memoryBytes,
       Ulimits: [
         buildUlimit('nofile'),
-        ...(kind === 'podman' ? [buildUlimit('nproc')] : []),
+        ...(engineKind === 'podman' ? [buildUlimit('nproc')] : []),
         ...buildMemlockUlimits(spec.needs),
       ],
       ...(spec.volumes === undefined
@@ -82,7 +83,7 @@ export function buildContainerBody(spec: NodeSpec, kind: 'docker' | 'podman'): C
  */
 export async function createNode(
   api: DockerApi,
-  kind: 'docker' | 'podman',
+  engineKind: 'docker' | 'podman',
   spec: NodeSpec,
   signal: AbortSignal,
 ): Promise<string> {
@@ -90,7 +91,7 @@ export async function createNode(
   let id: string | undefined;
   try {
     if (spec.snapshot !== undefined) await fillVolumes(api, spec, signal);
-    const body = buildContainerBody({ ...spec, labels: { ...spec.labels, ...inheritedLabels } }, kind);
+    const body = buildContainerBody({ ...spec, labels: { ...spec.labels, ...inheritedLabels } }, engineKind);
     ({ id } = await api.withClient({ purpose: `create the node ${spec.name}`, timeout: 60_000, signal }, (docker) =>
       docker.createContainer({ ...body, name: spec.name }),
     ));
@@ -100,8 +101,8 @@ export async function createNode(
     return id;
   } catch (error) {
     if (id !== undefined) await removeNode(api, id, { keepVolumes: true });
-    // Removing the volumes fails if a cancelled request has created the container anyway. They are then removed later,
-    // together with that container.
+    // If a cancelled request has created the container anyway, its volumes cannot be removed now. They are removed
+    // later, together with that container.
     await removeVolumes(api, createdVolumes).catch(() => undefined);
     throw error;
   }
@@ -116,7 +117,7 @@ export async function startDockerNode(api: DockerApi, id: string): Promise<void>
 
 /** Stops a node with SIGTERM, then SIGKILL after the grace period. Succeeds if it is not running. */
 export async function stopDockerNode(api: DockerApi, id: string, graceSeconds: number): Promise<void> {
-  await evenIfPaused(api, id, () =>
+  await unpauseAndRetryIfPaused(api, id, () =>
     api.withClient(
       { purpose: 'stop the node', acceptedStatuses: [304], timeout: graceSeconds * 1000 + 30_000 },
       (docker) => docker.getContainer(id).stop({ t: graceSeconds }),
@@ -127,7 +128,7 @@ export async function stopDockerNode(api: DockerApi, id: string, graceSeconds: n
 /** Kills a node with SIGKILL. Succeeds if it is not running. */
 export async function killDockerNode(api: DockerApi, id: string): Promise<void> {
   try {
-    await evenIfPaused(api, id, () =>
+    await unpauseAndRetryIfPaused(api, id, () =>
       api.withClient({ purpose: 'kill the node' }, (docker) => docker.getContainer(id).kill({ signal: 'SIGKILL' })),
     );
   } catch (error) {
@@ -143,24 +144,24 @@ const freezeFailurePattern = /unable to freeze|waiting for the cgroup to freeze/
 const maxPauseAttempts = 10;
 
 /**
- * Pauses a node. Succeeds if it is already paused. If a node starts processes faster than runc can freeze them, runc
- * fails and expects its caller to retry (opencontainers/runc#4388), so this makes up to ten attempts; a busy machine
- * can need more than three.
+ * Pauses a node. Succeeds if it is already paused.
+ * If a node starts processes faster than runc can freeze them, runc fails and expects its caller to retry
+ * (opencontainers/runc#4388). On a busy machine, that can take several attempts.
  * @throws LabError 'node/not-running'
  */
 export async function pauseDockerNode(api: DockerApi, id: string): Promise<void> {
-  const request = () => api.withClient({ purpose: 'pause the node' }, (docker) => docker.getContainer(id).pause());
-  const attempt = async (retriesLeft: number): Promise<unknown> => {
+  const requestPause = () => api.withClient({ purpose: 'pause the node' }, (docker) => docker.getContainer(id).pause());
+  const pauseWithRetries = async (retriesLeft: number): Promise<unknown> => {
     try {
-      return await request();
+      return await requestPause();
     } catch (error) {
       const isFreezeFailure =
         error instanceof LabError && freezeFailurePattern.test(`${error.message} ${error.detail ?? ''}`);
       if (retriesLeft === 0 || !isFreezeFailure) throw error;
-      return attempt(retriesLeft - 1);
+      return pauseWithRetries(retriesLeft - 1);
     }
   };
-  await ensureState(api, id, 'paused', () => attempt(maxPauseAttempts - 1));
+  await ensureState(api, id, 'paused', () => pauseWithRetries(maxPauseAttempts - 1));
 }
 
 /** Resumes a paused node. Succeeds if it is already running. @throws LabError 'node/not-running' */
@@ -197,7 +198,7 @@ async function removeVolumes(api: DockerApi, names: readonly string[]): Promise<
 
 async function removeContainer(api: DockerApi, id: string): Promise<void> {
   try {
-    await evenIfPaused(api, id, () =>
+    await unpauseAndRetryIfPaused(api, id, () =>
       api.withClient({ purpose: 'remove the node', acceptedStatuses: [404], timeout: 60_000 }, (docker) =>
         // `v` also removes the container's anonymous volumes.
         docker.getContainer(id).remove({ force: true, v: true }),
@@ -221,17 +222,17 @@ async function getContainerStatus(api: DockerApi, id: string): Promise<string> {
 }
 
 /**
- * Runs `act`, and ignores its failure if the node is in the desired state anyway. A failure on a node that is neither
- * running nor paused becomes 'node/not-running'.
+ * Runs `sendRequest`, and ignores its failure if the node is in the desired state anyway. If the node is neither
+ * running nor paused, the failure becomes 'node/not-running'.
  */
 async function ensureState(
   api: DockerApi,
   id: string,
   desiredState: string,
-  act: () => Promise<unknown>,
+  sendRequest: () => Promise<unknown>,
 ): Promise<void> {
   try {
-    await act();
+    await sendRequest();
   } catch (error) {
     const state = await getContainerStatus(api, id);
     if (state === desiredState) return;
@@ -241,16 +242,16 @@ async function ensureState(
 }
 
 /**
- * Runs `act`. If that is refused because the node is paused, resumes the node and runs it again: Podman, unlike Docker,
- * refuses to stop a paused container.
+ * Runs `sendRequest`. If the engine refuses because the node is paused, resumes the node and retries. Podman, unlike
+ * Docker, refuses to stop a paused container.
  */
-async function evenIfPaused(api: DockerApi, id: string, act: () => Promise<unknown>): Promise<void> {
+async function unpauseAndRetryIfPaused(api: DockerApi, id: string, sendRequest: () => Promise<unknown>): Promise<void> {
   try {
-    await act();
+    await sendRequest();
   } catch (error) {
     if (!(error instanceof LabError) || error.code === 'cancelled') throw error;
     if (!/paused/i.test(error.detail ?? '')) throw error;
     await unpauseDockerNode(api, id);
-    await act();
+    await sendRequest();
   }
 }

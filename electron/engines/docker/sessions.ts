@@ -14,8 +14,8 @@ export const createDockerSessions = (api: DockerApi, pauses: PauseCoordinator): 
 
 /**
  * The key sequence that detaches from a session. Docker and Podman cannot disable it, and they hold back its first key
- * until the next one arrives. By default that is Ctrl+P, so this sequence starts with the rarely used Ctrl+^ and occurs
- * in no text.
+ * until the next key arrives. The default first key is the common Ctrl+P, so this sequence starts with the rare Ctrl+^
+ * instead.
  */
 const detachKeys = 'ctrl-^,ctrl-],ctrl-_,ctrl-@,ctrl-^,ctrl-_,ctrl-],ctrl-@';
 
@@ -23,8 +23,7 @@ const detachKeys = 'ctrl-^,ctrl-],ctrl-_,ctrl-@,ctrl-^,ctrl-_,ctrl-],ctrl-@';
 type SessionApi = Pick<DockerApi, 'withClient' | 'hijack'> & Partial<Pick<DockerApi, 'isPipe'>>;
 
 /**
- * Starts a command in a node: creates an exec, and then takes over the connection that starts it. The returned `mark`
- * is an id in the command's environment, by which its processes can be found and killed.
+ * Starts a command in a node: creates an exec, and then takes over the connection that starts it.
  * @throws LabError 'node/not-running' when the node is stopped or paused
  */
 export async function startSession(
@@ -34,10 +33,11 @@ export async function startSession(
   options: SessionOptions,
 ): Promise<ExecSession> {
   const { tty, stdin, environment, signal } = options;
-  const mark = randomUUID();
-  const what = 'run a command in the node';
+  // This id goes into the command's environment, so that its processes can be found and killed.
+  const execMarker = randomUUID();
+  const purpose = 'run a command in the node';
   const signalOption = signal === undefined ? {} : { signal };
-  const { id: execId } = await api.withClient({ purpose: what, ...signalOption }, (docker) =>
+  const { id: execId } = await api.withClient({ purpose: purpose, ...signalOption }, (docker) =>
     docker.getContainer(id).exec({
       Cmd: [...command],
       Tty: tty,
@@ -45,30 +45,34 @@ export async function startSession(
       AttachStdin: stdin,
       AttachStdout: true,
       AttachStderr: true,
-      Env: Object.entries({ ...environment, [execMarkerVariable]: mark }).map(([name, value]) => `${name}=${value}`),
+      Env: Object.entries({ ...environment, [execMarkerVariable]: execMarker }).map(
+        ([name, value]) => `${name}=${value}`,
+      ),
     }),
   );
-  // dockerode's `start` would send its own option `hijack` to the engine.
+  // Use `api.hijack`, because dockerode's `start` would pass its own option `hijack` on to the engine.
   const stream = await api.hijack({
     method: 'POST',
     path: `/exec/${execId}/start`,
     body: { Detach: false, Tty: tty },
-    purpose: what,
+    purpose: purpose,
     ...signalOption,
   });
-  if (api.isPipe === true) void closeStreamOnExit(stream, () => exitCode(api, execId));
+  if (api.isPipe === true) void closeStreamOnExit(stream, () => getExecStatus(api, execId));
   return {
-    mark,
+    mark: execMarker,
     stream,
-    exitCode: () => exitCode(api, execId),
-    resize: async (w, h) => {
-      await api.withClient({ purpose: 'resize a terminal' }, (docker) => docker.getExec(execId).resize({ w, h }));
+    exitCode: () => getExecStatus(api, execId),
+    resize: async (columns, rows) => {
+      await api.withClient({ purpose: 'resize a terminal' }, (docker) =>
+        docker.getExec(execId).resize({ w: columns, h: rows }),
+      );
     },
   };
 }
 
-/** The first and the longest interval between polls of whether a command still runs. */
-const pipePollMs = { first: 20, most: 500 };
+/** The bounds of the interval between polls of whether a command still runs. */
+const pollIntervalMs = { min: 20, max: 500 };
 
 /**
  * Closes a stream once its command has exited and all output has been read. This is needed on Windows named pipes,
@@ -76,7 +80,7 @@ const pipePollMs = { first: 20, most: 500 };
  */
 export async function closeStreamOnExit(stream: Socket, getStatus: ExecSession['exitCode']): Promise<void> {
   let previousBytesRead = -1;
-  for (let delayMs = pipePollMs.first; !stream.destroyed; delayMs = Math.min(delayMs * 2, pipePollMs.most)) {
+  for (let delayMs = pollIntervalMs.min; !stream.destroyed; delayMs = Math.min(delayMs * 2, pollIntervalMs.max)) {
     await setTimeout(delayMs);
     const { running } = await getStatus().catch(() => ({ running: false }));
     const isOutputDrained = stream.bytesRead === previousBytesRead && stream.readableLength === 0;
@@ -85,7 +89,7 @@ export async function closeStreamOnExit(stream: Socket, getStatus: ExecSession['
   }
 }
 
-async function exitCode(
+async function getExecStatus(
   api: Pick<SessionApi, 'withClient'>,
   execId: string,
 ): Promise<{ running: boolean; code: number | null }> {

@@ -25,46 +25,48 @@ export interface CopyProgram {
 
 /** How long the program has to exit by itself after its stdin is closed. */
 const stopTimeoutMs = 2000;
+const maxStderrLength = 4000;
 
 /**
- * Starts a copy program in a node. With `bypassesAgent`, the program bypasses the node's agent, whose streams are
- * slower.
- * @param listen adds the listener for the program's output
+ * Starts a copy program in a node. The program bypasses the node's agent, whose streams are slower.
  * @throws LabError 'node/not-running' | 'engine/*'
  */
 export async function startCopyProgram(
   { engine, node, user }: CopyEndpoint,
   name: 'receive-files' | 'send-files',
   args: readonly string[],
-  listen: (attached: AttachedProcess) => void,
+  addOutputListener: (attached: AttachedProcess) => void,
 ): Promise<CopyProgram> {
-  const asUser = user === undefined ? [] : ['runuser', '-u', user, '--'];
-  const command = [...asUser, ...buildNodeProgramCommand(name), '--', ...args];
+  const runuserPrefix = user === undefined ? [] : ['runuser', '-u', user, '--'];
+  const command = [...runuserPrefix, ...buildNodeProgramCommand(name), '--', ...args];
   const attached = await engine.attach(node.id, command, { tty: false, bypassesAgent: true });
   let stderrTail = '';
-  listen(attached);
+  addOutputListener(attached);
   attached.onError((bytes) => {
-    stderrTail = (stderrTail + Buffer.from(bytes).toString()).slice(-4000);
+    stderrTail = (stderrTail + Buffer.from(bytes).toString()).slice(-maxStderrLength);
   });
-  const exited = new Promise<number | null>((done) => attached.onEnd(done));
-  const ended = exited.then(async (code) => {
-    if (code === null) throw await explainLostCommand(engine, node, 'during the copy');
-    if (code !== 0) throw createCopyError(node, code, stderrTail);
+  const exitCodePromise = new Promise<number | null>((resolve) => attached.onEnd(resolve));
+  const completion = exitCodePromise.then(async (exitCode) => {
+    if (exitCode === null) throw await explainLostCommand(engine, node, 'during the copy');
+    if (exitCode !== 0) throw createCopyError(node, exitCode, stderrTail);
   });
   // Avoid an unhandled rejection if the program fails before anybody awaits it.
-  ended.catch(() => undefined);
+  completion.catch(() => undefined);
   const stop = async () => {
     attached.endInput();
+    // A program whose output is not being read could not exit.
     attached.resume();
-    const hasTimedOut = (await withFallback(exited, stopTimeoutMs, 'late')) === 'late';
+    const hasTimedOut = (await withFallback(exitCodePromise, stopTimeoutMs, 'late')) === 'late';
     if (hasTimedOut) await attached.kill();
   };
-  return { attached, ended, stop };
+  return { attached, ended: completion, stop };
 }
 
-function createCopyError({ node }: FoundNode, code: number, stderr: string): LabError {
-  const wasKilled = code === 137;
-  const fallbackDetail = wasKilled ? 'Its program was killed. The node may be out of memory.' : `Exit code ${code}.`;
+function createCopyError({ node }: FoundNode, exitCode: number, stderr: string): LabError {
+  const wasKilled = exitCode === 137;
+  const fallbackDetail = wasKilled
+    ? 'Its program was killed. The node may be out of memory.'
+    : `Exit code ${exitCode}.`;
   const fix = stderr.includes('Permission denied')
     ? { fix: 'Choose another path, or copy as the owner of the files with `quorate cp --user NAME`.' }
     : {};

@@ -12,16 +12,13 @@ export interface AcceleratorOptions {
   readonly cpu: string;
 }
 
-/** The options of `runKernel`. */
 export interface KernelRun {
-  /** Folder with the kernel. */
   readonly kit: string;
   readonly accelerator: AcceleratorOptions;
-  /** A kernel parameter that tells `resources/vm/boot` which task to perform. */
+  /** Tells `resources/vm/boot` which task to perform. */
   readonly task: string;
-  /** Further arguments for QEMU. */
   readonly extraArgs: readonly string[];
-  /** Milliseconds after which the machine is killed. */
+  /** The machine is killed after this time. */
   readonly timeout: number;
   readonly signal?: AbortSignal;
 }
@@ -30,8 +27,8 @@ export interface KernelRun {
  * Boots a temporary virtual machine that performs one task and exits, such as testing KVM or unpacking an image.
  * @returns its serial console output, followed by QEMU's stderr
  */
-export async function runKernel(run: KernelRun): Promise<string> {
-  const { kit, accelerator, task, extraArgs, timeout, signal } = run;
+export async function runKernel(options: KernelRun): Promise<string> {
+  const { kit, accelerator, task, extraArgs, timeout, signal } = options;
   const child = spawn(
     'qemu-system-x86_64',
     [
@@ -47,6 +44,6 @@ export async function runKernel(run: KernelRun): Promise<string> {
     { stdio: ['ignore', 'pipe', 'pipe'], timeout, killSignal: 'SIGKILL', ...(signal === undefined ? {} : { signal }) },
   );
   const exited = new Promise<void>((resolve, reject) => child.once('error', reject).once('close', () => resolve()));
-  const [consoleOutput, errors] = await Promise.all([text(child.stdout), text(child.stderr), exited]);
-  return consoleOutput + errors;
+  const [consoleOutput, stderr] = await Promise.all([text(child.stdout), text(child.stderr), exited]);
+  return consoleOutput + stderr;
 }

@@ -7,7 +7,10 @@ import type { Trouble } from '../../core/recipes/troubles/trouble.ts';
 /** The troubles of one challenge, in the order in which they are staged. */
 export type ChallengeTask = readonly [Trouble, ...Trouble[]];
 
-/** Returns a key that is equal for tasks that need the same lab: the same node count and settings. */
+/**
+ * Returns a key that is equal for tasks that need the same lab: the same node count and settings. The troubles of a
+ * task all need the same lab, so the first one decides.
+ */
 export const getTaskLabKey = ([{ nodes = null, settings = {} }]: ChallengeTask): string =>
   JSON.stringify([nodes, settings]);
 
@@ -19,66 +22,77 @@ export const getTaskKey = (troubles: readonly { readonly name: string }[]): stri
     .join('+');
 
 /**
- * Returns the challenges that a recipe's troubles make, by level. A hard one combines two troubles. A seed is an index
- * into these lists, so they keep the order of the troubles.
+ * Returns the tasks of each level. An easy or medium task has one trouble, and a hard task has two. A seed selects a
+ * task by its position, so the lists keep the order of the troubles.
  */
 export function listChallengeTasks(
   troubles: readonly Trouble[],
 ): Readonly<Record<ChallengeLevel, readonly ChallengeTask[]>> {
-  // `says` is the expected warning. A harmless trouble has none, and makes no challenge.
-  const offered = troubles.filter(({ challenge, says }) => challenge !== undefined && says !== null);
-  const withLevel = (level: ChallengeLevel) => offered.filter(({ challenge }) => challenge?.level === level);
-  // A hard challenge pairs a trouble that leaves writes working with an outage, which stops them. The outage is staged
-  // second, because the first trouble needs a lab that accepts writes. It is also the one to repair first.
-  const pairable = offered.filter(({ challenge }) => challenge?.alone !== true);
+  // A harmless trouble has no expected warning, and makes no challenge.
+  const suitableTroubles = troubles.filter(
+    ({ challenge, says: expectedWarning }) => challenge !== undefined && expectedWarning !== null,
+  );
+  const listTroublesOfLevel = (level: ChallengeLevel) =>
+    suitableTroubles.filter(({ challenge }) => challenge?.level === level);
+  // A hard task first stages a trouble that leaves writes working, then an outage that stops them. The order matters,
+  // because the first trouble can only be staged while the lab accepts writes.
+  // A trouble that is marked `alone` must not be combined with another.
+  const pairable = suitableTroubles.filter(({ challenge }) => challenge?.alone !== true);
   const nonOutages = pairable.filter(
-    ({ challenge, expect }) => challenge?.level === 'medium' && expect !== 'no-writes' && expect !== 'split',
+    ({ challenge, expect: verdict }) => challenge?.level === 'medium' && verdict !== 'no-writes' && verdict !== 'split',
   );
   const pairs = pairable
-    .filter(({ expect }) => expect === 'no-writes')
+    .filter(({ expect: verdict }) => verdict === 'no-writes')
     .flatMap((outage, index): readonly ChallengeTask[] => {
-      // An outage whose script runs on the followers may need the server that the first trouble makes crash.
-      const needsFollowers = outage.stage.some(({ on }) => on !== 'leader');
+      // Staging an outage on the followers needs their servers, so its partner must not make a server crash.
+      const { stage: stagingSteps } = outage;
+      const needsFollowers = stagingSteps.some(({ on: target }) => target !== 'leader');
       const compatible = nonOutages
-        .filter((one) => getTaskLabKey([one]) === getTaskLabKey([outage]))
-        .filter(({ says }) => !needsFollowers || says?.code !== 'replica/crashing');
+        .filter((trouble) => getTaskLabKey([trouble]) === getTaskLabKey([outage]))
+        .filter(({ says: expectedWarning }) => !needsFollowers || expectedWarning?.code !== 'replica/crashing');
       // Vary the partner from one outage to the next.
       const partner = compatible[index % compatible.length];
       return partner === undefined ? [] : [[partner, outage]];
     });
-  return { easy: withLevel('easy').map((one) => [one]), medium: withLevel('medium').map((one) => [one]), hard: pairs };
+  return {
+    easy: listTroublesOfLevel('easy').map((trouble) => [trouble]),
+    medium: listTroublesOfLevel('medium').map((trouble) => [trouble]),
+    hard: pairs,
+  };
 }
 
-/** The chosen challenge (the first of `tasks`), followed by the fallbacks that take its place if it does no harm. */
 export interface ChosenChallenge {
   readonly level: ChallengeLevel;
   readonly seed: number;
+  /** The chosen task, followed by the fallbacks that take its place if staging it does no harm. */
   readonly tasks: readonly [ChallengeTask, ...ChallengeTask[]];
 }
 
 /**
  * Chooses a challenge by level and seed. Without a seed, it picks a random one.
- * @param solved the {@link getTaskKey} keys of solved challenges, which a random choice avoids
- * @throws LabError 'input/invalid' if the recipe has none of that level
+ * @param solvedTaskKeys the results of {@link getTaskKey} for solved tasks, which a random choice avoids
+ * @throws LabError 'input/invalid' if the recipe has no task of that level
  */
 export function chooseChallenge(
   recipe: string,
   troubles: readonly Trouble[],
   requested: { readonly level?: ChallengeLevel | undefined; readonly seed?: number | undefined },
-  solved: ReadonlySet<string>,
+  solvedTaskKeys: ReadonlySet<string>,
 ): ChosenChallenge {
-  const byLevel = listChallengeTasks(troubles);
-  const offeredLevels = challengeLevels.filter((one) => byLevel[one].length > 0);
+  const tasksByLevel = listChallengeTasks(troubles);
+  const offeredLevels = challengeLevels.filter((candidate) => tasksByLevel[candidate].length > 0);
   const level = requested.level ?? offeredLevels[0] ?? 'easy';
-  const levelTasks = byLevel[level];
-  const seed = requested.seed ?? randomSeed(levelTasks, solved);
+  const levelTasks = tasksByLevel[level];
+  const seed = requested.seed ?? pickRandomSeed(levelTasks, solvedTaskKeys);
   // Rotate the list so that the seed's task comes first.
-  const [first, ...later] = [
+  const [chosenTask, ...otherTasks] = [
     ...levelTasks.slice(seed % levelTasks.length),
     ...levelTasks.slice(0, seed % levelTasks.length),
   ];
-  if (first !== undefined)
-    return { level, seed, tasks: [first, ...later.filter((task) => getTaskLabKey(task) === getTaskLabKey(first))] };
+  if (chosenTask !== undefined) {
+    const fallbacks = otherTasks.filter((task) => getTaskLabKey(task) === getTaskLabKey(chosenTask));
+    return { level, seed, tasks: [chosenTask, ...fallbacks] };
+  }
   if (offeredLevels.length === 0)
     throw new LabError('input/invalid', `${recipe} has no challenges.`, {
       field: 'recipe',
@@ -91,11 +105,13 @@ export function chooseChallenge(
 }
 
 /** Returns a seed for a random task, preferring the unsolved ones. */
-function randomSeed(tasks: readonly ChallengeTask[], solved: ReadonlySet<string>): number {
-  const unsolved = [...tasks.entries()].flatMap(([index, task]) => (solved.has(getTaskKey(task)) ? [] : index));
-  const candidates = unsolved.length > 0 ? unsolved : [...tasks.keys()];
+function pickRandomSeed(tasks: readonly ChallengeTask[], solvedTaskKeys: ReadonlySet<string>): number {
+  const unsolvedIndices = [...tasks.entries()].flatMap(([index, task]) =>
+    solvedTaskKeys.has(getTaskKey(task)) ? [] : index,
+  );
+  const candidateIndices = unsolvedIndices.length > 0 ? unsolvedIndices : [...tasks.keys()];
   // A seed selects the task at `seed % tasks.length`. Add a random multiple of that length, so that the seed does not
   // tell a returning learner which challenge it is.
-  const taskIndex = candidates[randomInt(Math.max(1, candidates.length))] ?? 0;
+  const taskIndex = candidateIndices[randomInt(Math.max(1, candidateIndices.length))] ?? 0;
   return taskIndex + tasks.length * randomInt(1, 200);
 }

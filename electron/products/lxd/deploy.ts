@@ -39,53 +39,52 @@ import { sortByConnectivity } from '../../core/recipes/across-cuts.ts';
 import { capturedNetworkParents, readNetworkParents } from './member-config.ts';
 
 /**
- * Plans the deployment of an LXD or Incus cluster, in the order of LXD's documentation. A preseed (the YAML input of
- * `lxd init --preseed`) bootstraps the first node, then each other node joins with its own preseed. The nodes join one
- * at a time, because parallel joins can hang forever.
- * Preseeds are templates with placeholders such as `$TOKEN`. A command can capture its output, which then fills a
- * placeholder in a later command.
- * The same plan finishes an interrupted deployment. Existing members are not changed. A node that has run before but is
- * not a member may have a half-finished join, so it is reset first.
+ * Plans the deployment of an LXD or Incus cluster, in the order of LXD's documentation. One node bootstraps the
+ * cluster. The others then join one at a time, because parallel joins can hang forever. Each node gets a preseed, whose
+ * placeholders, such as `$TOKEN`, are filled with the captured output of earlier commands.
+ *
+ * The same plan finishes an interrupted deployment, and does not change existing members. A node that has run before
+ * but is not a member may have a half-finished join, so it is reset first.
  */
 export function planLxdDeployment(dialect: LxdDialect, lab: LabContext): readonly Step[] {
   const { request, subnets, image } = lab;
   const settings = readLxdSettings(dialect, request);
-  const nodeAddresses = listNodesToDeploy(request, lab.found).map((node) => getNodeAddresses(node, subnets));
+  const nodes = listNodesToDeploy(request, lab.found).map((node) => getNodeAddresses(node, subnets));
   const nodeKind = lxdNode(request, image);
   const infrastructureSteps = [
     ...imageAndNetworkSteps(request, subnets, dialect.kind, nodeKind),
-    nodesStep(request, nodeAddresses, nodeKind),
+    nodesStep(request, nodes, nodeKind),
   ];
-  // With `form=false`, the daemons start but do not form a cluster.
-  if (!settings.form) return [...infrastructureSteps, daemonsReadyStep(dialect, nodeAddresses)];
+  if (!settings.form) return [...infrastructureSteps, daemonsReadyStep(dialect, nodes)];
   const members = listLxdMemberNodes(lab);
-  // The node that the others contact: a member of the existing cluster, or else the node that will bootstrap it.
-  const first = nodeAddresses.find(({ node }) => node === choosePeerMember(lab, members)) ?? nodeAddresses[0];
-  if (first === undefined) throw new LabError('internal', 'The lab has no nodes.');
-  const nonMembers = nodeAddresses.filter(({ node }) => !members.has(node));
-  const joiningNodes = nonMembers.filter(({ node }) => node !== first.node);
-  const startedBefore = new Set(lab.found.nodes.filter(({ state }) => state !== 'created').map(({ node }) => node));
-  const interruptedNodes = nonMembers.filter(({ node }) => startedBefore.has(node));
+  // The peer is the node that the others contact: an existing member, or else the node that will bootstrap the cluster.
+  const peer = nodes.find(({ node }) => node === choosePeerMember(lab, members)) ?? nodes[0];
+  if (peer === undefined) throw new LabError('internal', 'The lab has no nodes.');
+  const nonMembers = nodes.filter(({ node }) => !members.has(node));
+  const joiningNodes = nonMembers.filter(({ node }) => node !== peer.node);
+  const nodesThatHaveRun = new Set(listNodesThatHaveRun(lab.found));
+  const interruptedNodes = nonMembers.filter(({ node }) => nodesThatHaveRun.has(node));
   const clusterExists = members.size > 0;
   const hasJoiningNodes = joiningNodes.length > 0;
-  const resetPeer = clusterExists ? first.node : null;
+  const existingPeerName = clusterExists ? peer.node : null;
+  const isNewCluster = !clusterExists;
   // An existing cluster only creates tokens once it reports a member as Online.
   const mustWaitForOnlineMember = clusterExists && hasJoiningNodes && usesPlaceholder(settings.join, 'TOKEN');
   return [
-    // Guard the reset of a node that has become a voter of another cluster, and so may have writes of its own.
+    // An interrupted node may have become a voter of another cluster. Its reset would then erase writes.
     ...interruptedNodes.flatMap(({ node }) => foreignVoterGuardSteps({ ...lab, node, force: false })),
     ...infrastructureSteps,
-    ...(interruptedNodes.length === 0 ? [] : [resetUnjoinedStep(dialect, interruptedNodes, resetPeer)]),
+    ...(interruptedNodes.length === 0 ? [] : [resetUnjoinedStep(dialect, interruptedNodes, existingPeerName)]),
     ...(clusterExists
-      ? readySteps(dialect, nonMembers, interruptedNodes)
-      : [bootstrapStep(dialect, first, nodeAddresses, settings)]),
-    ...secretSteps(dialect, first, settings, { clusterExists, hasJoiningNodes }),
-    ...(mustWaitForOnlineMember ? [memberOnlineStep(dialect, first.node)] : []),
-    ...joiningNodes.flatMap((addresses) => lxdJoinSteps(dialect, first, addresses, settings)),
+      ? nonMembersReadySteps(dialect, nonMembers, interruptedNodes)
+      : [bootstrapStep(dialect, peer, nodes, settings)]),
+    ...secretSteps(dialect, peer, settings, { clusterExists, hasJoiningNodes }),
+    ...(mustWaitForOnlineMember ? [memberOnlineStep(dialect, peer.node)] : []),
+    ...joiningNodes.flatMap((nonMember) => lxdJoinSteps(dialect, peer, nonMember, settings)),
     lxdHealthStep(
       dialect,
-      nodeAddresses.map(({ node }) => node),
-      !clusterExists,
+      nodes.map(({ node }) => node),
+      isNewCluster,
     ),
   ];
 }
@@ -94,53 +93,47 @@ export function planLxdDeployment(dialect: LxdDialect, lab: LabContext): readonl
  * Returns the step that waits for the daemons of nodes that are not members yet, which may only just have started.
  * Nodes that were reset are skipped, because the reset already waits.
  */
-function readySteps(
+function nonMembersReadySteps(
   dialect: LxdDialect,
   nonMembers: readonly LxdNode[],
   resetNodes: readonly LxdNode[],
 ): readonly Step[] {
-  const nodeAddresses = nonMembers.filter((addresses) => !resetNodes.includes(addresses));
-  return nodeAddresses.length === 0 ? [] : [daemonsReadyStep(dialect, nodeAddresses)];
+  const nodes = nonMembers.filter((nonMember) => !resetNodes.includes(nonMember));
+  return nodes.length === 0 ? [] : [daemonsReadyStep(dialect, nodes)];
 }
 
 /** Returns the step that waits until the daemons of these nodes serve requests. */
-export function daemonsReadyStep(dialect: LxdDialect, nodeAddresses: readonly LxdNode[]): StepOf<'commands'> {
-  const idSuffix = nodeAddresses.length === 1 ? `:${nodeAddresses[0]?.node}` : '';
+export function daemonsReadyStep(dialect: LxdDialect, nodes: readonly LxdNode[]): StepOf<'commands'> {
+  const timeoutSeconds = 40;
+  const idSuffix = nodes.length === 1 ? `:${nodes[0]?.node}` : '';
   return commandsStep(
     `ready${idSuffix}`,
     'Wait for the daemons',
-    // One chain for each node, with a timeout of 40 seconds.
-    nodeAddresses.map(({ node }) => [waitReadyCommand(dialect, node, 40)]),
+    nodes.map(({ node }) => [waitReadyCommand(dialect, node, timeoutSeconds)]),
     { explainFailure: createLxdErrorExplainer(dialect) },
   );
 }
 
-/** Returns the step that bootstraps the cluster on the first node while the other daemons start. */
-function bootstrapStep(
-  dialect: LxdDialect,
-  first: LxdNode,
-  nodeAddresses: readonly LxdNode[],
-  settings: LxdSettings,
-): Step {
-  const readyStep = daemonsReadyStep(dialect, nodeAddresses);
+/** Returns the step that bootstraps the cluster on `peer` while the other daemons start. */
+function bootstrapStep(dialect: LxdDialect, peer: LxdNode, nodes: readonly LxdNode[], settings: LxdSettings): Step {
+  const readyStep = daemonsReadyStep(dialect, nodes);
   const { bootstrap, offlineThreshold } = settings;
   const bootstrapCommands: readonly NodeCommand[] = [
-    ...(usesPlaceholder(bootstrap, 'PASSWORD') ? [makePassword(first.node)] : []),
-    preseedCommand(dialect, first.node, fillBootstrapPreseed(settings, first)),
+    ...(usesPlaceholder(bootstrap, 'PASSWORD') ? [generatePasswordCommand(peer.node)] : []),
+    preseedCommand(dialect, peer.node, fillBootstrapPreseed(settings, peer)),
     ...(offlineThreshold === defaultOfflineThresholdSeconds
       ? []
-      : [setConfig(dialect, first.node, 'cluster.offline_threshold', offlineThreshold)]),
+      : [setConfig(dialect, peer.node, 'cluster.offline_threshold', offlineThreshold)]),
   ];
   return {
     ...readyStep,
     id: 'bootstrap',
-    title: `Bootstrap on ${first.node}`,
+    title: `Bootstrap on ${peer.node}`,
     timeout: joinTimeoutMs,
-    prepareRetry: retryBootstrap(dialect, first),
+    prepareRetry: retryBootstrap(dialect, peer),
     explainFailure: createLxdErrorExplainer(dialect, 'bootstrap'),
-    // Each node has one chain, which waits for its daemon. The chain of the first node then bootstraps.
-    chains: readyStep.chains.map((chain) => (chain[0]?.node === first.node ? [...chain, ...bootstrapCommands] : chain)),
-    // Each chain starts as soon as its node runs, without waiting for the other nodes.
+    // Each node has one chain, which waits for its daemon. The peer's chain then bootstraps.
+    chains: readyStep.chains.map((chain) => (chain[0]?.node === peer.node ? [...chain, ...bootstrapCommands] : chain)),
     asNodesStart: true,
   };
 }
@@ -151,18 +144,18 @@ function bootstrapStep(
  */
 function secretSteps(
   dialect: LxdDialect,
-  first: LxdNode,
+  peer: LxdNode,
   { join }: LxdSettings,
   { clusterExists, hasJoiningNodes }: { readonly clusterExists: boolean; readonly hasJoiningNodes: boolean },
 ): readonly Step[] {
   const certificateCommands: readonly NodeCommand[] = usesPlaceholder(join, 'CERTIFICATE')
-    ? [readCertificate(dialect, first.node)]
+    ? [readCertificateCommand(dialect, peer.node)]
     : [];
   const passwordCommands: readonly NodeCommand[] =
     clusterExists && usesPlaceholder(join, 'PASSWORD')
       ? [
-          makePassword(first.node),
-          lxdClientCommand(dialect, first.node, 'config', 'set', 'core.trust_password', capturedTrustPassword),
+          generatePasswordCommand(peer.node),
+          lxdClientCommand(dialect, peer.node, 'config', 'set', 'core.trust_password', capturedTrustPassword),
         ]
       : [];
   const chain = [...passwordCommands, ...certificateCommands];
@@ -175,49 +168,49 @@ function secretSteps(
 }
 
 /**
- * Returns the steps that create a token, if the preseed uses one, and then join the node. LXD has no timeout for joins;
- * here a join that hangs is retried once.
- * @param first the existing member that the node contacts
+ * Returns the steps that create a token, if the preseed uses one, and then join the node. LXD has no timeout for joins,
+ * so the step sets one, and retries once.
+ * @param peer the existing member that the node contacts
  * @param undo the rollback commands; only given for a node that is added to a running lab
  */
 export function lxdJoinSteps(
   dialect: LxdDialect,
-  first: LxdNode,
-  addresses: LxdNode,
+  peer: LxdNode,
+  nonMember: LxdNode,
   { join }: LxdSettings,
   undo?: readonly NodeCommand[],
 ): readonly Step[] {
-  const { node } = addresses;
+  const { node } = nonMember;
   // Null unless the lab has a separate network for clients.
-  const separateApiAddress = apiAddress(addresses);
+  const separateApiAddress = apiAddress(nonMember);
   const isAddedToRunningLab = undo !== undefined;
-  // Incus refuses a join that lacks the setting `parent` (the host interface) of each network. Quorate adds these
-  // settings only to its own preseed, and only when a running lab grows: a new cluster has only the networks of its
-  // preseed.
-  const needsParents = dialect.kind === 'incus' && isAddedToRunningLab && join === joinTemplate('token');
+  // Incus refuses a join that lacks the setting `parent` (the host interface) of a network. Only a running lab can have
+  // networks that the preseed does not know. A preseed that the user wrote is not extended.
+  const usesDefaultPreseed = join === joinTemplate('token');
+  const needsNetworkParents = dialect.kind === 'incus' && isAddedToRunningLab && usesDefaultPreseed;
   const chain = [
-    ...(needsParents ? [readNetworkParents(dialect, first.node)] : []),
+    ...(needsNetworkParents ? [readNetworkParents(dialect, peer.node)] : []),
     ...(separateApiAddress === null
       ? []
       : [setConfig(dialect, node, 'core.https_address', `${separateApiAddress}:8443`)]),
     preseedCommand(dialect, node, [
-      ...fillJoinPreseed(join, addresses, first),
-      ...(needsParents ? ['  ', capturedNetworkParents] : []),
+      ...fillJoinPreseed(join, nonMember, peer),
+      ...(needsNetworkParents ? ['  ', capturedNetworkParents] : []),
     ]),
   ];
   return [
     ...(usesPlaceholder(join, 'TOKEN')
       ? [
-          commandsStep(`add:${node}`, `Create a token for ${node}`, [[addMember(dialect, first.node, node)]], {
+          commandsStep(`add:${node}`, `Create a token for ${node}`, [[addMember(dialect, peer.node, node)]], {
             explainFailure: createLxdErrorExplainer(dialect),
-            prepareRetry: retryToken(dialect, first.node),
+            prepareRetry: retryToken(dialect, peer.node),
           }),
         ]
       : []),
     commandsStep(`join:${node}`, `Join ${node}`, [chain], {
       explainFailure: createLxdErrorExplainer(dialect),
       timeout: joinTimeoutMs,
-      prepareRetry: retryJoin(dialect, first, addresses, join),
+      prepareRetry: retryJoin(dialect, peer, nonMember, join),
       retryGuard: joinRetryGuard(dialect, node),
       ...(undo === undefined ? {} : { undo }),
     }),
@@ -227,16 +220,16 @@ export function lxdJoinSteps(
 /**
  * Returns the step that resets nodes which are not members, because a join that hung or was interrupted leaves rows,
  * certificates and pools on them. Their containers are kept, so that no node is lost if this step is interrupted.
- * @param peer a member, or null if there is no cluster yet
+ * @param peerName a member, or null if there is no cluster yet
  */
-export function resetUnjoinedStep(dialect: LxdDialect, nodeAddresses: readonly LxdNode[], peer: string | null): Step {
-  const names = nodeAddresses.map(({ node }) => node);
+export function resetUnjoinedStep(dialect: LxdDialect, nodes: readonly LxdNode[], peerName: string | null): Step {
+  const names = nodes.map(({ node }) => node);
   return commandsStep(
     names.length === 1 ? `empty:${names[0]}` : 'empty',
     `Reset ${names.join(', ')}, which did not finish joining`,
-    nodeAddresses.map((addresses) => [
-      failIfNodeHasLocalData(dialect, addresses.node),
-      ...(peer === null ? resetNode(dialect, addresses.node) : resetAfterFailedJoin(dialect, peer, addresses)),
+    nodes.map((nonMember) => [
+      failIfNodeHasLocalData(dialect, nonMember.node),
+      ...(peerName === null ? resetNode(dialect, nonMember.node) : resetAfterFailedJoin(dialect, peerName, nonMember)),
     ]),
     {
       explainFailure: createLxdErrorExplainer(dialect),
@@ -249,9 +242,9 @@ export function resetUnjoinedStep(dialect: LxdDialect, nodeAddresses: readonly L
 
 /**
  * Returns the nodes that are cluster members, according to the member list of any daemon. If there is no list, a node
- * counts as a member if it has a replica of the database, and every node that has run must respond.
- * @throws LabError 'source/silent' if such a node does not respond, because an existing cluster must not be formed
- *   again
+ * counts as a member if it has a replica of the database.
+ * @throws LabError 'source/silent' if there is no list and a node that has run before is unresponsive. A cluster may
+ *   then exist, and must not be formed again.
  */
 export function listLxdMemberNodes({ found, view }: CurrentLabState): ReadonlySet<string> {
   if (view === null) return new Set();
@@ -259,9 +252,9 @@ export function listLxdMemberNodes({ found, view }: CurrentLabState): ReadonlySe
     .members.filter(({ role }) => role !== 'PENDING')
     .map(({ name }) => name);
   if (listedNames.length > 0) return new Set(listedNames);
-  const startedBefore = found.nodes.filter(({ state }) => state !== 'created').map(({ node }) => node);
+  const nodesThatHaveRun = listNodesThatHaveRun(found);
   const replicas = view.databases.find(({ id }) => id === 'dqlite')?.replicas ?? [];
-  const unresponsiveNodes = startedBefore.filter(
+  const unresponsiveNodes = nodesThatHaveRun.filter(
     (name) => replicas.find(({ node }) => node === name)?.answers !== true,
   );
   if (unresponsiveNodes.length > 0) {
@@ -299,23 +292,26 @@ export function choosePeerMember(
   return responsiveCandidates.find((node) => node === leader) ?? responsiveCandidates[0] ?? candidates[0] ?? null;
 }
 
+const listNodesThatHaveRun = (resources: CurrentLabState['found']): string[] =>
+  resources.nodes.filter(({ state }) => state !== 'created').map(({ node }) => node);
+
 function findLeader(view: LabView): string | null {
   const database = view.databases.find(({ id }) => id === 'dqlite');
   return database === undefined ? null : getQuorum(database).leader;
 }
 
 /** Builds the command that generates a random trust password and captures it. */
-const makePassword = (node: string): NodeCommand => ({
+const generatePasswordCommand = (node: string): NodeCommand => ({
   ...on(node, 'cat', '/proc/sys/kernel/random/uuid'),
   capture: { name: capturedTrustPassword.captured, secret: true },
 });
 
 /**
- * Builds the command that captures the cluster certificate with every line break doubled, as LXD's documentation does,
- * so that it fits between YAML's double quotes. The documentation uses `server.crt`, but in 5.0 that is a different
- * certificate: `x509: certificate is valid for 127.0.0.1, ::1, not …`.
+ * Builds the command that captures the cluster certificate with every line break doubled, so that it fits between
+ * YAML's double quotes. It reads `cluster.crt`. LXD's documentation says `server.crt`, but in 5.0 that is a different
+ * certificate, which is only valid for localhost.
  */
-const readCertificate = ({ folder }: LxdDialect, node: string): NodeCommand => ({
+const readCertificateCommand = ({ folder }: LxdDialect, node: string): NodeCommand => ({
   ...on(node, 'sed', String.raw`:a;N;$!ba;s/\n/\n\n/g`, `${folder}/cluster.crt`),
   capture: { name: capturedClusterCertificate.captured, secret: false },
 });

@@ -7,52 +7,45 @@
 
   type Row = SequenceDiagram['rows'][number];
   /**
-   * One row of a capture's sequence diagram: a message as an arrow between two nodes, or a run of routine messages
-   * folded into one band.
+   * One row of a capture's sequence diagram: a message as an arrow between two nodes, or a `fold`, which draws
+   * consecutive routine messages as one band.
    */
   interface Props {
     row: Row;
-    /** The previous row, if there is one. */
-    before: Row | undefined;
+    previousRow: Row | undefined;
+    /** The senders and receivers, one for each column of the diagram. */
     parties: readonly string[];
-    firstMicros: number | null;
+    firstPacketMicros: number | null;
   }
-  let { row, before, parties, firstMicros }: Props = $props();
+  let { row, previousRow, parties, firstPacketMicros }: Props = $props();
 
   const words = captureWords.sequence;
-  /**
-   * The lanes that this row touches, sender first. A lane is the column of one of the `parties`, given by its index.
-   */
-  const lanes = $derived((row.type === 'fold' ? row.among : [row.from, row.to]).map((name) => parties.indexOf(name)));
-  const [left, right] = $derived([Math.min(...lanes), Math.max(...lanes)]);
-  /**
-   * The time since the previous row. It is printed, because all rows have the same height however long the pause was.
-   */
+  const longPauseMicros = 500_000;
+  /** The indices of the columns that this row touches. For a message, the sender's comes first. */
+  const columns = $derived((row.type === 'fold' ? row.among : [row.from, row.to]).map((name) => parties.indexOf(name)));
+  const [leftColumn, rightColumn] = $derived([Math.min(...columns), Math.max(...columns)]);
+  const pointsLeft = $derived(columns[0] === rightColumn);
+  /** The time since the previous row ended. It is printed, because the spacing of the rows does not show it. */
   const pauseMicros = $derived(
-    before === undefined
+    previousRow === undefined
       ? null
-      : Math.max(0, row.micros - (before.type === 'fold' ? before.untilMicros : before.micros)),
+      : Math.max(0, row.micros - (previousRow.type === 'fold' ? previousRow.untilMicros : previousRow.micros)),
   );
 </script>
 
 <li class={row.type === 'fold' ? 'fold' : row.kind}>
   <span class="time">
-    <span class="dim">{formatSinceFirstPacket(row.micros, firstMicros)}</span>
-    {#if pauseMicros !== null}<span class={pauseMicros >= 500_000 ? 'long' : 'dim'}>
+    <span class="dim">{formatSinceFirstPacket(row.micros, firstPacketMicros)}</span>
+    {#if pauseMicros !== null}<span class={pauseMicros >= longPauseMicros ? 'long' : 'dim'}>
         {formatMessageGap(pauseMicros)}
       </span>{/if}
   </span>
-  <span class="lanes" style="--left:{left}; --span:{right - left}">
+  <span class="lanes" style="--left:{leftColumn}; --span:{rightColumn - leftColumn}">
     {#if row.type === 'fold'}
       <span class="band">{words.folded(row.count)}</span>
     {:else}
       <span class="unseen">{words.arrow(row.from, row.to)}</span>
-      <span
-        class="arrow"
-        class:back={lanes[0] === right}
-        class:lost={row.fate === 'lost'}
-        title={words.packet(row.packet)}
-      >
+      <span class="arrow" class:back={pointsLeft} class:lost={row.fate === 'lost'} title={words.packet(row.packet)}>
         <code>{row.name}</code>
         {#if row.role !== undefined}<span class="start" aria-hidden="true">
             <Glyph kind={row.role.glyph} size={14} />
@@ -65,7 +58,7 @@
   </span>
   <span class="text">
     {#if row.type === 'fold'}
-      {words.foldedUntil(formatSinceFirstPacket(row.untilMicros, firstMicros))}
+      {words.foldedUntil(formatSinceFirstPacket(row.untilMicros, firstPacketMicros))}
     {:else}
       {row.text}
       {#if row.role !== undefined}<b>{row.from}: {row.role.text}</b>{/if}

@@ -16,8 +16,8 @@ export interface NetworkObjectStatus {
 export const getChassisLabel = ({ node, chassis }: ChassisPlace): string => node ?? chassis;
 
 /**
- * Describes where a port is bound, or what is wrong with the port. A healthy port that connects two switches or routers
- * gets no text about its other end. The caller adds that if needed.
+ * Describes where a port is bound, or what is wrong with the port. It never names the port's peer, which the caller can
+ * add.
  */
 export function getPortStatus(network: IndexedNetwork, { kind, port }: OwnedPort): NetworkObjectStatus {
   const isUnconnected = !network.peers.has(port.id);
@@ -27,9 +27,7 @@ export function getPortStatus(network: IndexedNetwork, { kind, port }: OwnedPort
   return getGatewayStatus(network, port) ?? { text: '', tone: 'plain' };
 }
 
-/**
- * @param isUnconnected whether the port has no peer, which is a fault only for a port that leads to a router or switch
- */
+/** @param isUnconnected whether the port has no peer. Only ports of the types `router` and `switch` need one. */
 function getSwitchPortStatus({ state, boundTo, type }: SwitchPort, isUnconnected: boolean): NetworkObjectStatus {
   const node = boundTo === null ? '' : getChassisLabel(boundTo);
   switch (state) {
@@ -61,19 +59,20 @@ export function getGatewayStatus(
   if (!southbound.answers) return { text: words.gatewayUnknown, tone: 'idle' };
   if (activeOn === null) return { text: words.unclaimed, tone: 'fault' };
   const node = getChassisLabel(activeOn);
-  return activeOn.runs ? { text: words.gatewayOn(node), tone: 'plain' } : { text: words.isDown(node), tone: 'fault' };
+  const { runs: isNodeRunning } = activeOn;
+  return isNodeRunning ? { text: words.gatewayOn(node), tone: 'plain' } : { text: words.isDown(node), tone: 'fault' };
 }
 
 /** Summarises the ports that do not work, e.g. `1 down, 2 unbound`. The text is empty if all ports work. */
 export function summarisePortProblems(ports: readonly SwitchPort[]): NetworkObjectStatus {
   const countPorts = (...states: SwitchPort['state'][]) => ports.filter(({ state }) => states.includes(state)).length;
-  const down = countPorts('down', 'node-down');
+  const downCount = countPorts('down', 'node-down');
   const countsWithLabel = [
-    [down, words.states['node-down']],
+    [downCount, words.states['node-down']],
     [countPorts('unbound'), words.states.unbound],
     [countPorts('disabled'), words.states.disabled],
     [countPorts('unknown'), words.states.unknown],
   ] as const;
-  const text = countsWithLabel.flatMap(([number, word]) => (number === 0 ? [] : `${number} ${word}`)).join(', ');
-  return { text, tone: down > 0 ? 'fault' : 'idle' };
+  const text = countsWithLabel.flatMap(([count, label]) => (count === 0 ? [] : `${count} ${label}`)).join(', ');
+  return { text, tone: downCount > 0 ? 'fault' : 'idle' };
 }

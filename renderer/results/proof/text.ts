@@ -6,18 +6,24 @@ import { resultWords } from '../words.ts';
 
 const words = resultWords.proof;
 
-/** The status mark for each judgement of a headline's prediction. */
+/**
+ * The status mark for each judgement of a headline's prediction. `too-careful`: it promised less than the lab survived.
+ * `too-much`: it promised more.
+ */
 export const judgementMarks: Readonly<Record<ProofJudgement, MarkKind>> = {
   right: 'ok',
   'too-careful': 'warn',
   'too-much': 'danger',
 };
 
-/** Says for how many nodes the headline was right, or else returns the proof's summary without its full stop. */
+/**
+ * Returns the title of a result. If the headline was right, the title counts the nodes. Otherwise, or if no node was
+ * killed, it is the proof's summary without its full stop.
+ */
 function describeOutcomeTitle(proof: StoredProof): string {
   // `no-first-write` means that writes failed even before the kill, so the node was not killed.
-  const killed = proof.trials.filter(({ happened }) => happened !== 'no-first-write');
-  if (proof.judgement === 'right' && killed.length > 0) return words.right(proof.trials.length);
+  const wasAnyNodeKilled = proof.trials.some(({ happened: outcome }) => outcome !== 'no-first-write');
+  if (proof.judgement === 'right' && wasAnyNodeKilled) return words.right(proof.trials.length);
   return summariseProof(proof)?.replace(/\.$/, '') ?? '';
 }
 
@@ -27,7 +33,9 @@ function describeOutcomeTitle(proof: StoredProof): string {
  */
 function formatLongestOutage({ trials }: StoredProof): string {
   const seconds = Math.max(0, ...trials.map(({ secondsWithoutWrites }) => secondsWithoutWrites));
-  const hasUnendedOutage = trials.some(({ happened }) => happened === 'no-writes' || happened === 'no-first-write');
+  const hasUnendedOutage = trials.some(
+    ({ happened: outcome }) => outcome === 'no-writes' || outcome === 'no-first-write',
+  );
   return `${hasUnendedOutage ? '> ' : ''}${seconds.toFixed(1)} s`;
 }
 

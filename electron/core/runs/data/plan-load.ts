@@ -23,8 +23,8 @@ export const describeLoadRun = ({ name, request: { lab, add } }: DataTransfer) =
  * Plans the run that loads a transfer's files into a lab. A transfer is one upload of the user's files into a node.
  * `DataTransfer.preview` must have checked the files.
  *
- * The recipe plans the steps of the load, and `loadOrRollBack` adds the rollback to a backup of the earlier data. When
- * the run ends, it closes the transfer.
+ * The recipe plans the steps of the load. If they fail, the run rolls back to a backup of the earlier data. When the
+ * run ends, it closes the transfer.
  * @throws LabError 'input/*'
  */
 export async function planLoad(
@@ -33,14 +33,18 @@ export async function planLoad(
   { ignoreErrors, stateFolder }: { readonly ignoreErrors: boolean; readonly stateFolder: string },
 ): Promise<RunPlan> {
   const run = describeLoadRun(transfer);
-  const checked = requireEarlierResult(transfer.checked);
-  if (!ignoreErrors) refuseDataLoss(transfer.name, checked.preview);
-  const { lab, data, writer } = await findDatabase(deps, run.lab);
+  const checkedFiles = requireEarlierResult(transfer.checked);
+  if (!ignoreErrors) refuseDataLoss(transfer.name, checkedFiles.preview);
+  const { lab, data: dataSupport, writer } = await findDatabase(deps, run.lab);
   refuseUnwritable(requireView(lab));
   const earlierData = new DataBackup(stateFolder, run.lab);
-  const openChange = { title: run.title, containers: listContainerIds(lab.found), rest: { do: 'load-data' } } as const;
-  let result: LoadResult = { ...checked.preview, earlierData: earlierData.path };
-  const load = checked.plan({
+  const unfinishedLoadRecord = {
+    title: run.title,
+    containers: listContainerIds(lab.found),
+    rest: { do: 'load-data' },
+  } as const;
+  let result: LoadResult = { ...checkedFiles.preview, earlierData: earlierData.path };
+  const load = checkedFiles.plan({
     lab,
     writer,
     earlierData,
@@ -49,21 +53,22 @@ export async function planLoad(
       if (!ignoreErrors) refuseDataLoss(transfer.name, findings);
       result = withFindings(result, findings);
     },
-    // Once the members begin to switch to the new data, store a record so that `quorate finish` can complete the load.
+    // While the members switch to the new data, a stored record lets `quorate finish` complete an interrupted load.
     noteSwitch: async (hasBegun) =>
-      hasBegun ? deps.openChanges?.store(run.lab, openChange) : deps.openChanges?.forget(run.lab),
+      hasBegun ? deps.openChanges?.store(run.lab, unfinishedLoadRecord) : deps.openChanges?.forget(run.lab),
   });
   transfer.checked = null; // The checked files can be loaded only once.
-  const conducted = loadOrRollBack(load, data.database, requireView(lab), earlierData);
+  const loadWithRollback = loadOrRollBack(load, dataSupport.database, requireView(lab), earlierData);
   let isLoaded = false;
   const conduct: ConductedRun['conduct'] = async (conductor) => {
     try {
-      await conducted.conduct(conductor);
+      await loadWithRollback.conduct(conductor);
       isLoaded = true;
     } finally {
-      if (conducted.isRestored()) await deps.openChanges?.forget(run.lab);
-      // The clean-up must end while this run has the lab's lock. A failed clean-up does not undo the load. The client
-      // gets that error from its later call of `data.close`.
+      const hasRollbackFailed = !loadWithRollback.isRestored();
+      if (!hasRollbackFailed) await deps.openChanges?.forget(run.lab);
+      // Close the transfer while this run still has the lab's lock. A failure to close does not undo the load, and the
+      // caller of the RPC `data.close` gets that error later.
       await transfer.close().catch(() => undefined);
     }
   };
@@ -71,7 +76,7 @@ export async function planLoad(
   return {
     ...run,
     steps: [],
-    conductedRun: { ...conducted, conduct },
+    conductedRun: { ...loadWithRollback, conduct },
     getLoadResult: () => (isLoaded ? result : null),
     replan: async () => null,
     closeTerminals: () => 0,
@@ -81,10 +86,10 @@ export async function planLoad(
 /** Plans the completion of a load that was interrupted after the members had begun to switch to the new data. */
 export async function planRestOfLoad(deps: RunsDeps, lab: string, title: string): Promise<RunPlan> {
   const { recipe, ...labState } = await readLab(deps, lab);
-  const notRunning = labState.found.nodes.filter(({ state }) => state !== 'running').map(({ node }) => node);
+  const nodesNotRunning = labState.found.nodes.filter(({ state }) => state !== 'running').map(({ node }) => node);
   const { database, switchOver } = requireDataSupport(recipe, lab);
-  if (switchOver !== undefined && notRunning.length > 0)
-    throw new LabError('input/invalid', `The load needs all nodes, including ${formatList(notRunning)}.`, {
+  if (switchOver !== undefined && nodesNotRunning.length > 0)
+    throw new LabError('input/invalid', `The load needs all nodes, including ${formatList(nodesNotRunning)}.`, {
       fix: 'Start or resume them first.',
     });
   const unmet = (view: LabView) => (findWriter(view, database) === null ? 'no single server takes writes' : null);
@@ -92,6 +97,14 @@ export async function planRestOfLoad(deps: RunsDeps, lab: string, title: string)
     ...(switchOver?.(labState) ?? []),
     { kind: 'wait', id: 'writer', title: 'Wait until a server takes writes', timeout: 180_000, unmet, script: [] },
   ];
-  const ended = async () => deps.openChanges?.forget(lab);
-  return { kind: 'finish', lab, title, steps, onDone: ended, replan: async () => null, closeTerminals: () => 0 };
+  const forgetUnfinishedLoad = async () => deps.openChanges?.forget(lab);
+  return {
+    kind: 'finish',
+    lab,
+    title,
+    steps,
+    onDone: forgetUnfinishedLoad,
+    replan: async () => null,
+    closeTerminals: () => 0,
+  };
 }

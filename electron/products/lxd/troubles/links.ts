@@ -3,14 +3,10 @@ import { cutLinks, delayLinks, exactTrouble } from '../../../core/recipes/troubl
 import type { LxdDialect } from '../dialect.ts';
 
 /**
- * Returns the troubles with partitions and slow links in an LXD or Incus cluster. Each has three nodes, called by their
+ * Returns the troubles with partitions and slow links in an LXD or Incus cluster. The three nodes are called by their
  * roles before the fault: `leader`, `follower` and `other` (the second follower).
- * - `stage` causes the fault.
- * - `headline` is a part of the expected headline, which must not change for `stableMs`. `claims` are further checks of
- *   the view.
- * - `sequel` lists what is tried afterwards: a remedy or action that must be `refused` with this text, a `kill` that
- *   the cluster `survives` or not, or writes that must succeed (`writeOn`).
- * - `slowdown` is the factor by which the fault slows writes down.
+ * Once a trouble is staged, the lab's headline must contain `headline`, and stay the same for `stableMs`. The steps in
+ * `sequel` then test that the headline is true. A step with `refused` must fail with that text.
  */
 export const lxdLinkTroubles = ({ client }: LxdDialect): readonly Trouble[] => [
   exactTrouble({
@@ -53,7 +49,7 @@ export const lxdLinkTroubles = ({ client }: LxdDialect): readonly Trouble[] => [
     headline: 'Can lose any 1 node',
     warnings: ['link/slow'],
     stableMs: 24_000,
-    // A write on a follower takes 13 s here, and a concurrent one fails after waiting 10 s for the lock.
+    // A write on a follower takes 13 s here, so the test client must expect writes to be this many times slower.
     slowdown: 32,
     sequel: [{ writeOn: ['leader', 'followers'] }],
   }),

@@ -18,25 +18,27 @@ export interface OvnSources {
   readonly chassis: ChassisDaemons | null;
   readonly northd: NorthdSetup;
   /**
-   * Set if the databases are replicated by `--sync-from` instead of Raft. `promotedBy` names the failover manager,
-   * unless the user promotes by hand.
+   * Set if the databases are replicated by `--sync-from` instead of Raft. `promotedBy` is the failover manager's name,
+   * and is missing if the user promotes by hand.
    */
   readonly sync?: { readonly promotedBy?: string };
-  /** Set if clients connect to the servers' own addresses. The observer then probes these from another node. */
+  /**
+   * Set if clients connect to the servers' own addresses. The observer then probes these addresses from another node.
+   */
   readonly clients?: OvsdbClients;
   /** Whether a node is set up as a chassis without database servers. */
   readonly isClient?: (node: string) => boolean;
-  /** Whether the recipe connects a workload port on each member, so that a member without one is unfinished. */
+  /** Whether the recipe connects a workload on each member. A member without one then counts as not fully deployed. */
   readonly hasWorkloads?: boolean;
-  /** Creates the observer of the member list, if a product around OVN (MicroOVN) has one. */
+  /** Creates the observer of the member list, if OVN is wrapped in a product that has one, such as MicroOVN. */
   readonly membership?: (lab: ObservedLab, ovn: OvnServers) => ProductMembership;
 }
 
 /** What the observer of OVN offers to a {@link ProductMembership}. */
 export interface OvnServers {
-  /** Monitors tables of a database, on the node that is best suited. */
+  /** Monitors tables of a database. The observer chooses the node to read them from. */
   contents(id: ObservedOvnDatabase['id'], tables: TableRequests): TablesWatch;
-  /** Whether a database or the switch of a node responds. */
+  /** Whether a database server or Open vSwitch responds on this node. */
   isResponding(node: string): boolean;
 }
 
@@ -46,9 +48,9 @@ export interface ProductMember {
   readonly services: readonly string[];
 }
 
-/** The members that a product around OVN, such as MicroOVN, lists. */
+/** The member list of a product that wraps OVN, such as MicroOVN. */
 export interface ProductMembership {
   readonly all: readonly ProductMember[];
-  /** Returns the observation of a node that reports that it is in no cluster, or null for any other node. */
+  /** If the node reports that it is in no cluster, returns the observation of that. Otherwise null. */
   unjoined(node: string): Observed | null;
 }

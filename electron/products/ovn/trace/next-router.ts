@@ -9,61 +9,59 @@ import type { DatapathTraversal } from './trace-output.ts';
 
 /**
  * Finds the other router that would respond if a router sent an ARP request for its next hop, e.g. for a floating
- * address of another project. Returns null if there is none. In the result, `own` is the first router's outgoing port,
- * `link` is the switch port connected to it, and `next` is the other router's port on that switch.
- * @param passage the flows that a traced packet has matched in the first router
+ * address of another project. Returns null if there is none. The two routers are connected by a switch.
+ * @param traversal the path of a traced packet through the first router
  */
 export function findNextHopRouter(
   network: LogicalNetwork,
   ports: PortsByName,
-  passage: DatapathTraversal,
+  traversal: DatapathTraversal,
   destination: string,
 ) {
-  const { out, address } = getRoutingDecision(passage, destination);
-  const link = [...ports.values()].find(({ port }) => port.peer === out);
-  const outPort = ports.get(out ?? '');
-  if (!needsMacResolution(passage) || link?.kind !== 'switch' || outPort?.kind !== 'router') return null;
-  const next = listConnectedRouterPorts(ports, link.owner)
+  const { out: outPortName, address: nextHopAddress } = getRoutingDecision(traversal, destination);
+  const switchPort = [...ports.values()].find(({ port }) => port.peer === outPortName);
+  const outPort = ports.get(outPortName ?? '');
+  if (!needsMacResolution(traversal) || switchPort?.kind !== 'switch' || outPort?.kind !== 'router') return null;
+  const nextRouterPort = listConnectedRouterPorts(ports, switchPort.owner)
     .filter(({ owner, port }) => owner !== outPort.owner && owner.enabled && port.enabled)
-    .find((one) =>
-      [...listPortIps(one), ...listVirtualAddresses(network, one.owner)].some((ip) => isInSubnet(ip, address)),
-    );
-  return next === undefined ? null : { own: outPort, link, next };
+    .find((routerPort) => {
+      const ownAddresses = [...listPortIps(routerPort), ...listVirtualAddresses(network, routerPort.owner)];
+      return ownAddresses.some((ownAddress) => isInSubnet(ownAddress, nextHopAddress));
+    });
+  return nextRouterPort === undefined ? null : { outPort, switchPort, nextRouterPort };
 }
 
-/**
- * How a traced packet continues from the last passage (its path through one switch or router), once that router has
- * learnt the MAC address of the next router. `note` explains in the trace's output why ovn-trace runs again.
- */
+/** How a trace continues once the first router has learnt the MAC address of the next router. */
 export interface TraceContinuation {
-  /** The last passage, completed up to its output. */
+  /** The path through the first router, completed up to its output. */
   readonly passage: DatapathTraversal;
   readonly packet: PacketHeaders;
-  /**
-   * The port by which the packet enters the switch between the routers. `mac` is the MAC address of the second router.
-   */
+  /** The port by which the packet enters the switch between the routers. */
   readonly inPort: string;
   readonly mac: string;
+  /** Explains in the trace's output why ovn-trace runs again. */
   readonly note: string;
 }
 
 /**
- * Continues a trace to the next router. ovn-trace stops at the ARP request, before source NAT, so that is applied here.
- * Returns null if no router would reply, or if the packet's addresses have already been translated.
+ * Continues a trace from its last router to the next one. ovn-trace stops at the ARP request, before source NAT, so
+ * this function applies the NAT rule. Returns null if no router would reply, or if the packet's addresses have already
+ * been translated.
  */
 export function continueToNextRouter(
   network: LogicalNetwork,
   packet: PacketHeaders,
-  passages: readonly DatapathTraversal[],
+  traversals: readonly DatapathTraversal[],
 ): TraceContinuation | null {
-  const lastPassage = passages.at(-1);
-  const nextHop = lastPassage && findNextHopRouter(network, indexPortsByName(network), lastPassage, packet.destination);
+  const lastTraversal = traversals.at(-1);
+  const nextHop =
+    lastTraversal && findNextHopRouter(network, indexPortsByName(network), lastTraversal, packet.destination);
   // An action such as `ct_snat(…)`, `ct_dnat(…)` or `ct_lb_mark(…)` has changed the addresses.
-  const isTranslated = passages.some(({ flows }) =>
+  const isTranslated = traversals.some(({ flows }) =>
     flows.some(({ actions }) => /^ct_([sd]nat|lb)\w*\(/m.test(actions)),
   );
-  if (!lastPassage || !nextHop || isTranslated) return null;
-  const { own: outPort, link, next: nextRouterPort } = nextHop;
+  if (!lastTraversal || !nextHop || isTranslated) return null;
+  const { outPort, switchPort, nextRouterPort } = nextHop;
   const snatRule = findSnatRule(outPort.owner, packet.source);
   // An imitation of the flow that would have applied the rule. It replaces the last flow, which sends the ARP request.
   const snatFlow = snatRule && {
@@ -75,13 +73,13 @@ export function continueToNextRouter(
   const outPortNames = [outPort.port.name];
   return {
     passage: {
-      ...lastPassage,
-      flows: [...lastPassage.flows.slice(0, -1), ...(snatFlow ? [snatFlow] : [])],
+      ...lastTraversal,
+      flows: [...lastTraversal.flows.slice(0, -1), ...(snatFlow ? [snatFlow] : [])],
       egress: outPortNames,
       outputs: outPortNames,
     },
     packet: { ...packet, sourceMac: outPort.port.mac, source: snatRule?.externalIp ?? packet.source },
-    inPort: link.port.name,
+    inPort: switchPort.port.name,
     mac: nextRouterPort.port.mac,
     note: "ovn-trace stops where a router asks for the MAC address of another. Quorate applies the first one's source NAT, and goes on",
   };

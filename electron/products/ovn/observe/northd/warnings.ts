@@ -13,11 +13,10 @@ import type { FaultyNorthd, NorthdJudgement } from './judge.ts';
 export interface NorthdSetup {
   /** The folder with its pid file. */
   readonly run: string;
-  /** The path of its log. */
   readonly log: string;
   /**
-   * With `runit`, it runs on every node with a server. Otherwise it only runs beside the active Northbound, where the
-   * user or the failover manager (Pacemaker) starts it.
+   * With `runit`, northd runs on every node that has a database server. Otherwise it only runs beside the active
+   * Northbound, where the user or the failover manager (Pacemaker) starts it.
    */
   readonly startedBy: 'runit' | 'user' | 'manager';
   /** The product's command that starts its service, if that is not `sv up`. */
@@ -38,8 +37,8 @@ export interface NorthdContext {
   readonly setup: NorthdSetup;
   readonly findQuote: FindQuote;
   /**
-   * Returns the addresses of all servers of a database. Set if northd reads them from the settings of Open vSwitch when
-   * it starts.
+   * Returns the addresses of all servers of a database. Only defined if northd reads its remotes from the settings of
+   * Open vSwitch when it starts.
    */
   readonly getCorrectRemotes?: (id: 'nb' | 'sb') => string | null;
 }
@@ -51,25 +50,25 @@ export function listNorthdWarnings(
   { part, faultyInstances, waitingNodes }: NorthdJudgement,
   context: NorthdContext,
 ): readonly Warning[] {
-  // `part.nodes` are the nodes on which northd works, and `part.asking` is true while that is not known yet.
-  const isDownEverywhere = part.nodes.length === 0 && part.asking !== true;
+  const { nodes: workingNodes, asking: isFirstResponsePending } = part;
+  const isDownEverywhere = workingNodes.length === 0 && isFirstResponsePending !== true;
   const isStoppedEverywhere = isDownEverywhere && faultyInstances.every(({ fault }) => fault.kind === 'stopped');
   const nodeWarnings = faultyInstances.map((faultyNorthd): Warning => {
     const { node, fault, description } = faultyNorthd;
     let detail = '.';
     if (fault.kind === 'stuck') detail = `: ${fault.backlog.description}.`;
     else if (isDownEverywhere) detail = `. ${outageEffectText}`;
+    const mayBeCausedByCutLink = fault.kind === 'disconnected' || fault.kind === 'stuck';
     return {
       code: isStoppedEverywhere ? 'northd/absent' : 'northd/not-working',
       message: `ovn-northd on ${node} ${description}${detail}`,
       ...suggestRepair(faultyNorthd, context),
       node,
-      // An empty `peers` list leaves the warning out while the node's link to a leader is cut, which explains it.
-      ...(fault.kind === 'disconnected' || fault.kind === 'stuck' ? { peers: [] } : {}),
+      // With an empty `peers`, the warning is hidden while this node's link to any leader is cut.
+      ...(mayBeCausedByCutLink ? { peers: [] } : {}),
       database: 'nb',
     };
   });
-  // `waitingNodes` lists the standbys, if none of them has got the Southbound lock for a long time.
   if (waitingNodes.length === 0) return nodeWarnings;
   const message = `No ovn-northd is active: on ${formatList(waitingNodes)} it waits for the lock in OVN SB, which another client holds. ${outageEffectText}`;
   const possibleLockHolder = faultyInstances.find(({ fault }) => fault.kind === 'frozen' || fault.kind === 'silent');
@@ -85,7 +84,7 @@ function suggestRepair(
   { node, fault }: FaultyNorthd,
   { lab, setup, findQuote, getCorrectRemotes }: NorthdContext,
 ): Advice {
-  const quote = (patterns: readonly RegExp[]) => findQuote(node, setup.log, patterns);
+  const quoteLog = (patterns: readonly RegExp[]) => findQuote(node, setup.log, patterns);
   const isStartedByUser = setup.startedBy === 'user';
   switch (fault.kind) {
     case 'paused':
@@ -96,36 +95,36 @@ function suggestRepair(
       const correctRemotes = getCorrectRemotes?.(fault.from) ?? null;
       if (correctRemotes === null) return { fix: `Correct its option --ovn${fault.from}-db, and start it again.` };
       const command = `${formatSetRemotesCommand(fault.from, correctRemotes)} && sv term ovn-northd`;
-      const lead = `It reads ${remoteKeys[fault.from]} only when it starts. Set that, and restart it`;
-      return advise(lab, lead, { do: 'type', node, command });
+      const instruction = `It reads ${remoteKeys[fault.from]} only when it starts. Set that, and restart it`;
+      return advise(lab, instruction, { do: 'type', node, command });
     }
     case 'disconnected': {
       const otherDatabasePort = fault.from === 'nb' ? 6642 : 6641;
-      return explainError(quote(excludePort(otherDatabasePort)), []);
+      return explainError(quoteLog(connectionPatternsWithoutPort(otherDatabasePort)), []);
     }
     case 'stuck':
-      return stuckAdvice(quote([...commitLogPatterns, /commit failed/]), setup.log);
+      return adviseSearchingLog(quoteLog([...commitLogPatterns, /commit failed/]), setup.log);
     case 'stopped':
     case 'failing':
     case 'frozen':
     case 'silent':
       if (fault.kind === 'stopped' && isStartedByUser) return advise(lab, '', actionRemedy('start-northd'));
-      return adviseUnresponsiveDaemon({ lab, node, daemon: northdDaemon(setup), findQuote: quote }, fault.kind);
+      return adviseUnresponsiveDaemon({ lab, node, daemon: northdDaemon(setup), findQuote: quoteLog }, fault.kind);
   }
 }
 
 /**
- * Returns advice to search the log for the error. northd logs each of hundreds of failed commits per second, but their
- * reason only five times a minute, so the reason is often not among the lines that were read.
+ * Returns advice to search the log for the reason of the failed commits. northd logs hundreds of failures per second,
+ * but their reason only five times a minute, so the quote often lacks it.
  */
-function stuckAdvice(quote: Quote | null, log: string): Advice {
-  const searchHint = `To find the error in its log: \`grep 'transaction error' ${log}\``;
+function adviseSearchingLog(quote: Quote | null, logPath: string): Advice {
+  const searchHint = `To find the error in its log: \`grep 'transaction error' ${logPath}\``;
   return { ...unknownCause(searchHint), ...(quote === null ? {} : { quote }) };
 }
 
 /**
- * Returns the patterns of connection errors, restricted to lines without this port, because the log has lines about
- * both databases.
+ * Returns patterns for the connection errors that do not mention this port. northd's log has errors about both
+ * databases.
  */
-const excludePort = (port: number): readonly RegExp[] =>
+const connectionPatternsWithoutPort = (port: number): readonly RegExp[] =>
   connectionLogPatterns.map(({ source }) => new RegExp(`^(?!.*:${port}\\b).*(?:${source})`));
