@@ -7,7 +7,7 @@ import { labelKeys } from './labels.ts';
 /** The subnets of a lab by the role of the network, as their first three bytes, e.g. `172.28.31`. */
 export type LabSubnets<R extends string = string> = Readonly<Record<R, string>>;
 
-/** An IPv4 range as first and last address. */
+/** An IPv4 range as its first and last address, each a 32-bit number. */
 interface AddressRange {
   readonly first: number;
   readonly last: number;
@@ -29,7 +29,7 @@ export interface TakenSubnet {
 const defaultRanges = ['172.28.0.0/14', '10.230.0.0/16', '192.168.128.0/17', '198.18.0.0/15'];
 
 /** The environment variable with which users choose the address range for their labs, e.g. `10.99.0.0/16`. */
-const rangeVariable = 'QUORATE_SUBNETS';
+const rangeVariableName = 'QUORATE_SUBNETS';
 
 /** The size of a /24. */
 const addressesPerSubnet = 256;
@@ -48,41 +48,47 @@ export function chooseSubnets(
   roles: readonly string[],
   ranges: readonly string[] = defaultRanges,
 ): LabSubnets {
-  const takenRanges = taken.flatMap((subnet) => ({ ...subnet, range: toRange(subnet.subnet) }));
+  const takenRanges = taken.map((one) => ({ ...one, range: parseCidrRange(one.subnet) }));
   const labAddressCount = roles.length * addressesPerSubnet;
   const conflicts = new Set<string>();
-  for (const { first, last } of ranges.map(toRange).filter((range) => range !== null)) {
-    for (let start = first; start + labAddressCount - 1 <= last; start += labAddressCount) {
-      const end = start + labAddressCount - 1;
-      const conflict = takenRanges.find(({ range }) => range !== null && range.first <= end && range.last >= start);
+  for (const { first, last } of ranges.map(parseCidrRange).filter((range) => range !== null)) {
+    for (let blockStart = first; blockStart + labAddressCount - 1 <= last; blockStart += labAddressCount) {
+      const blockEnd = blockStart + labAddressCount - 1;
+      const conflict = takenRanges.find(
+        ({ range }) => range !== null && range.first <= blockEnd && range.last >= blockStart,
+      );
       if (conflict === undefined)
-        return Object.fromEntries(roles.map((role, index) => [role, formatPrefix(start + index * addressesPerSubnet)]));
+        return Object.fromEntries(
+          roles.map((role, index) => [role, formatPrefix(blockStart + index * addressesPerSubnet)]),
+        );
       conflicts.add(`${conflict.subnet} (${conflict.name})`);
     }
   }
   const conflictList = [...conflicts].slice(0, 5).join(', ');
   throw new LabError('engine/subnet-taken', `No subnet is free in ${ranges.join(', ')}. In the way: ${conflictList}.`, {
-    fix: `Destroy a lab, or choose another range: \`export ${rangeVariable}=10.99.0.0/16\``,
+    fix: `Destroy a lab, or choose another range: \`export ${rangeVariableName}=10.99.0.0/16\``,
   });
 }
 
 /** Returns the range set in `QUORATE_SUBNETS`, or null if it is unset. @throws LabError 'input/invalid' */
 export function getConfiguredRange(env: Readonly<Record<string, string | undefined>> = process.env): string | null {
-  const value = env[rangeVariable] ?? '';
+  const value = env[rangeVariableName] ?? '';
   if (value === '') return null;
-  const range = toRange(value);
-  if (range !== null && range.last - range.first + 1 >= minRangeAddresses && range.last < 2 ** 32) return value;
-  throw new LabError('input/invalid', `${rangeVariable}=${value} is not a range for labs.`, {
-    fix: `Use at least a /22, e.g. \`export ${rangeVariable}=10.99.0.0/16\``,
+  const range = parseCidrRange(value);
+  const isLargeEnough = range !== null && range.last - range.first + 1 >= minRangeAddresses;
+  const isWithinIpv4 = range !== null && range.last < 2 ** 32;
+  if (isLargeEnough && isWithinIpv4) return value;
+  throw new LabError('input/invalid', `${rangeVariableName}=${value} is not a range for labs.`, {
+    fix: `Use at least a /22, e.g. \`export ${rangeVariableName}=10.99.0.0/16\``,
   });
 }
 
 /** Checks whether a CIDR overlaps any of the others. Malformed CIDRs are ignored. */
 export function overlapsAnySubnet(cidr: string, others: readonly string[]): boolean {
-  const range = toRange(cidr);
+  const range = parseCidrRange(cidr);
   if (range === null) return false;
   return others.some((other) => {
-    const otherRange = toRange(other);
+    const otherRange = parseCidrRange(other);
     return otherRange !== null && otherRange.first <= range.last && otherRange.last >= range.first;
   });
 }
@@ -96,9 +102,9 @@ export function deriveLabSubnets(found: FoundResources, roles: readonly string[]
     const existingNetwork = found.networks.find((network) => network.labels[labelKeys.role] === role);
     if (existingNetwork === undefined) continue;
     const networkAddress = parseAddress(existingNetwork.subnet.replace(/\/\d+$/, ''));
-    const first = networkAddress - index * addressesPerSubnet;
+    const blockStart = networkAddress - index * addressesPerSubnet;
     return Object.fromEntries(
-      roles.map((eachRole, position) => [eachRole, formatPrefix(first + position * addressesPerSubnet)]),
+      roles.map((eachRole, position) => [eachRole, formatPrefix(blockStart + position * addressesPerSubnet)]),
     );
   }
   return null;
@@ -130,15 +136,15 @@ export function parseProcRoutes(text: string): readonly TakenSubnet[] {
     .split('\n')
     .slice(1)
     .flatMap((line) => {
-      const [name, destination, , , , , , mask] = line.trim().split(/\s+/);
-      if (name === undefined || destination === undefined || mask === undefined) return [];
+      const [interfaceName, destination, , , , , , mask] = line.trim().split(/\s+/);
+      if (interfaceName === undefined || destination === undefined || mask === undefined) return [];
       const prefixLength = [...parseLittleEndianHex(mask).toString(2)].filter((bit) => bit === '1').length;
       return prefixLength < 8
         ? []
         : [
             {
               subnet: `${formatAddress(parseLittleEndianHex(destination))}/${prefixLength}`,
-              name: `route through ${name}`,
+              name: `route through ${interfaceName}`,
             },
           ];
     });
@@ -149,7 +155,7 @@ function parseLittleEndianHex(hex: string): number {
 }
 
 /** Converts a CIDR such as `172.28.0.0/16` to its address range. Returns null for IPv6 and malformed values. */
-function toRange(cidr: string): AddressRange | null {
+function parseCidrRange(cidr: string): AddressRange | null {
   const match = /^(\d+\.\d+\.\d+\.\d+)\/(\d+)$/.exec(cidr);
   if (match?.[1] === undefined) return null;
   const size = 2 ** (32 - Number(match[2]));

@@ -31,7 +31,7 @@
     }
   });
 
-  const reason = $derived(describeEngineProblem(health, title));
+  const problem = $derived(describeEngineProblem(health, title));
 
   async function checkAgain(): Promise<void> {
     isChecking = true;
@@ -40,11 +40,11 @@
   }
 </script>
 
-<Notice kind="danger" {title} text={reason.text}>
-  {#if reason.tried.length > 0}
+<Notice kind="danger" {title} text={problem.text}>
+  {#if problem.tried.length > 0}
     <p class="t12 sub">{words.engine.tried}</p>
     <ul>
-      {#each reason.tried as tried (tried)}<li><code>{tried}</code></li>{/each}
+      {#each problem.tried as attempt (attempt)}<li><code>{attempt}</code></li>{/each}
     </ul>
   {/if}
   {#if health.fix}<div class="fix"><CommandLine command={health.fix} /></div>{/if}

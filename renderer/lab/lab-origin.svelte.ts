@@ -4,14 +4,13 @@ import type { FollowUp } from '../../shared/model/request.ts';
 import type { LabState } from './lab-state.svelte.ts';
 
 /**
- * How the lab was created, according to its labels and nodes: its source files, and the follow-up actions that its
- * request planned for after the deploy. The side panel shows both. The backend is queried again after each run, and
- * when a node is added or removed.
+ * How the lab was created: its source files, and its follow-up actions. The side panel shows both. They are fetched
+ * again when a node is added or removed, and the follow-up actions also after each run.
  */
 export class LabOrigin {
   #documents = $state.raw<readonly LabDocument[]>([]);
   #followUps = $state.raw<readonly FollowUp[]>([]);
-  #error = $state.raw<WireError | null>(null);
+  #followUpsError = $state.raw<WireError | null>(null);
 
   constructor(private readonly lab: LabState) {}
 
@@ -25,15 +24,15 @@ export class LabOrigin {
   }
   /** The error that prevented reading the follow-up actions, or null. */
   get error(): WireError | null {
-    return this.#error;
+    return this.#followUpsError;
   }
-  /** Whether any follow-up action is neither done nor skipped (`left`). */
+  /** Whether any follow-up action is neither done nor skipped. The state `left` means skipped. */
   get hasPendingFollowUps(): boolean {
     return this.#followUps.some(({ state }) => state !== 'done' && state !== 'left');
   }
   /**
-   * Whether a follow-up action was interrupted (`begun`) or has an unknown state, so that the user must choose where to
-   * continue.
+   * Whether a follow-up action has begun but was interrupted, or has an unknown state. The user must then choose where
+   * to continue.
    */
   get needsUserChoice(): boolean {
     return this.#followUps.some(({ state }) => state === 'begun' || state === 'unknown');
@@ -43,36 +42,36 @@ export class LabOrigin {
   readonly follow = (): void => {
     // Join the names into a string, so that a new view with the same nodes does not rerun the effects.
     const nodeNamesKey = $derived(this.lab.liveView?.nodes.map(({ name }) => name).join(' ') ?? null);
-    const isIdle = $derived(this.lab.liveView?.runId === null);
+    const hasNoActiveRun = $derived(this.lab.liveView?.runId === null);
     const hasDocuments = $derived(this.lab.recipe?.documents !== undefined);
     const hasFollowUps = $derived((this.lab.liveView?.request.then?.length ?? 0) > 0);
     $effect(() => {
       if (nodeNamesKey === null || !hasDocuments) return;
-      let isCurrent = true;
+      let isLatestRequest = true;
       this.lab.client.call('lab.documents', { lab: this.lab.name }).then(
         ({ documents }) => {
-          if (isCurrent) this.#documents = documents;
+          if (isLatestRequest) this.#documents = documents;
         },
         () => {
-          if (isCurrent) this.#documents = [];
+          if (isLatestRequest) this.#documents = [];
         },
       );
-      return () => (isCurrent = false);
+      return () => (isLatestRequest = false);
     });
     $effect(() => {
-      if (nodeNamesKey === null || !isIdle || !hasFollowUps) return;
-      let isCurrent = true;
+      if (nodeNamesKey === null || !hasNoActiveRun || !hasFollowUps) return;
+      let isLatestRequest = true;
       this.lab.client.call('lab.followUps', { lab: this.lab.name }).then(
         (actions) => {
-          if (!isCurrent) return;
+          if (!isLatestRequest) return;
           this.#followUps = actions;
-          this.#error = null;
+          this.#followUpsError = null;
         },
         (thrown: unknown) => {
-          if (isCurrent) this.#error = toWireError(thrown);
+          if (isLatestRequest) this.#followUpsError = toWireError(thrown);
         },
       );
-      return () => (isCurrent = false);
+      return () => (isLatestRequest = false);
     });
   };
 }

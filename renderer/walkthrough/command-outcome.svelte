@@ -12,25 +12,29 @@
    */
   interface Props {
     view: WalkthroughCommandView;
-    /** Whether the walkthrough expects this command to fail. */
-    fails: boolean;
+    isExpectedToFail: boolean;
   }
-  let { view, fails }: Props = $props();
+  let { view, isExpectedToFail }: Props = $props();
   const walkthrough = getWalkthrough();
   const text = words.walkthrough;
 
-  const currentStep = $derived(walkthrough.view?.at ?? 0);
-  // `view.values` are the values that this command takes from the output of earlier commands. `shown` is a value's
-  // text, or null while it is missing. `step` is the index of the step that produces the value.
-  const missingEarlierValue = $derived(view.values.find(({ shown, step }) => shown === null && step < currentStep));
-  const isStuck = $derived(view.state === 'failed' || missingEarlierValue !== undefined);
+  const currentStepIndex = $derived(walkthrough.view?.at ?? 0);
+  // `view.values` are the variables that this command takes from the output of earlier commands.
+  const variables = $derived(
+    view.values.map(({ name, shown: value, step: producingStep }) => ({ name, value, producingStep })),
+  );
+  const missingEarlierVariable = $derived(
+    variables.find(({ value, producingStep }) => value === null && producingStep < currentStepIndex),
+  );
+  const isFinished = $derived(view.state === 'done' || view.state === 'failed');
+  const isStuck = $derived(view.state === 'failed' || missingEarlierVariable !== undefined);
   const notes = $derived(
     [
-      ...view.values.map(({ name, shown, step }) => {
-        if (shown !== null) return text.value(name, shown);
-        return step < currentStep ? text.missingFrom(name, step + 1) : text.missing(name);
+      ...variables.map(({ name, value, producingStep }) => {
+        if (value !== null) return text.value(name, value);
+        return producingStep < currentStepIndex ? text.missingFrom(name, producingStep + 1) : text.missing(name);
       }),
-      fails && view.state !== 'done' && view.state !== 'failed' ? text.fails : '',
+      isExpectedToFail && !isFinished ? text.fails : '',
       view.note,
     ].filter((note) => note !== ''),
   );
@@ -42,12 +46,16 @@
     {#if view.output !== ''}<Output text={view.output} />{/if}
     {#if isStuck}
       <div class="ways">
-        {#if missingEarlierValue !== undefined}
-          <Button small disabled={walkthrough.isWorking} onclick={() => walkthrough.showStep(missingEarlierValue.step)}>
-            {text.showStep(missingEarlierValue.step + 1)}
+        {#if missingEarlierVariable !== undefined}
+          <Button
+            small
+            disabled={walkthrough.isWorking}
+            onclick={() => walkthrough.showStep(missingEarlierVariable.producingStep)}
+          >
+            {text.showStep(missingEarlierVariable.producingStep + 1)}
           </Button>
         {/if}
-        <Button small disabled={walkthrough.isWorking} onclick={() => void walkthrough.jump(currentStep)}>
+        <Button small disabled={walkthrough.isWorking} onclick={() => void walkthrough.jump(currentStepIndex)}>
           {text.restart}
         </Button>
       </div>

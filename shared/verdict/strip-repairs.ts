@@ -9,13 +9,14 @@ import type { VerdictInput, Verdict } from './verdict-types.ts';
  */
 export function listHeadlineRepairs(
   lab: VerdictInput,
-  { mark, ground, healthy }: Verdict,
+  { mark, ground: headlineColour, healthy: isHealthy }: Verdict,
   recipe: Pick<RecipeInfo, 'actions' | 'canResize'> | undefined,
 ): readonly Remedy[] {
-  // Nothing to repair if the lab is fine (`ok`), is starting (`run`), or is paused for a snapshot (`saving`).
-  if (mark === 'ok' || mark === 'run' || lab.saving !== undefined) return [];
+  const isWorkInProgress = mark === 'run';
+  const isTakingSnapshot = lab.saving !== undefined;
+  if (mark === 'ok' || isWorkInProgress || isTakingSnapshot) return [];
   const repairs = listRepairs(lab, recipe?.actions ?? []);
-  // `ground` is the headline's background colour. Amber on a healthy lab means that it cannot lose a node.
-  const isTooSmall = ground === 'warn' && healthy && recipe?.canResize === true;
+  // An amber headline on a healthy lab means that it cannot lose a node.
+  const isTooSmall = headlineColour === 'warn' && isHealthy && recipe?.canResize === true;
   return repairs.length === 0 && isTooSmall && lab.state !== 'forming' ? [{ do: 'add-member' }] : repairs;
 }

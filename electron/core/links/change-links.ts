@@ -13,11 +13,7 @@ import { netImage, type Images } from '../../engines/images/images.ts';
 import { formatLinkChangeTitle } from '../../../shared/links/titles.ts';
 import { resolveRequestedLinks } from './requested-links.ts';
 
-/**
- * The services needed to change link faults (delay, loss or cuts between nodes). `RunsDeps` satisfies this interface.
- * Each change in this file is first planned as a title and an edit, which is a function from the lab's current link
- * faults to its new faults. The engine then applies or previews that edit.
- */
+/** The services needed to change link faults (delay, loss or cuts between nodes). */
 export interface LinkDeps {
   /** The engine of the lab. */
   readonly engine: Engine;
@@ -30,7 +26,10 @@ export interface LinkDeps {
 
 /** The hooks that a caller can attach to a change of link faults. */
 export interface LinkChangeHooks extends Partial<Pick<LinkChangeOptions, 'signal' | 'onCommand'>> {
-  /** Called before the change begins. It can refuse the change by throwing. */
+  /**
+   * Called before the change begins, with its edit: the function from the lab's current link faults to its new ones. It
+   * can refuse the change by throwing.
+   */
   readonly check?: (edit: LinkEdit) => Promise<void>;
   /** Called with the change's title once the input is accepted, before the first command. */
   readonly onTitle?: (title: string) => void;
@@ -46,34 +45,30 @@ const rolesTimeoutMs = 10_000;
 export const setLinks = async (
   deps: LinkDeps,
   input: CallInput<'links.set'>,
-  options?: LinkChangeHooks,
-): Promise<LinksChanged> => applyChange(deps, input.lab, await planLinks(deps, input), options);
+  hooks?: LinkChangeHooks,
+): Promise<LinksChanged> => applyChange(deps, input.lab, await planLinks(deps, input), hooks);
 
 /** Partitions a lab's network, replacing its earlier cuts. @throws as {@link setLinks} */
 export const partitionLab = async (
   deps: LinkDeps,
   input: CallInput<'links.partition'>,
-  options?: LinkChangeHooks,
-): Promise<LinksChanged> => applyChange(deps, input.lab, await planLabPartition(deps, input), options);
+  hooks?: LinkChangeHooks,
+): Promise<LinksChanged> => applyChange(deps, input.lab, await planLabPartition(deps, input), hooks);
 
 /**
  * Removes all link faults. Nodes that are stopped or disconnected stay that way.
  * @throws LabError 'input/unknown' | 'engine/*'
  */
-export const healLinks = async (deps: LinkDeps, lab: string, options?: LinkChangeHooks): Promise<LinksChanged> =>
-  applyChange(deps, lab, await planHealing(deps, lab), options);
+export const healLinks = async (deps: LinkDeps, lab: string, hooks?: LinkChangeHooks): Promise<LinksChanged> =>
+  applyChange(deps, lab, await planHealing(deps, lab), hooks);
 
 /** Makes all timed link faults permanent by removing their expiry. @throws as {@link healLinks} */
-export const makeLinkFaultsPermanent = (
-  deps: LinkDeps,
-  lab: string,
-  options?: LinkChangeHooks,
-): Promise<LinksChanged> =>
+export const makeLinkFaultsPermanent = (deps: LinkDeps, lab: string, hooks?: LinkChangeHooks): Promise<LinksChanged> =>
   applyChange(
     deps,
     lab,
     { title: 'Keep the timed faults: their end would lose data', editAt: () => makeFaultsPermanent },
-    options,
+    hooks,
   );
 
 /**
@@ -85,11 +80,11 @@ export async function previewLinks(deps: LinkDeps, input: CallInput<'links.previ
   const { title, editAt } = await planAnyChange(deps, input);
   const image = await images.tag(netImage);
   const edit = editAt(Date.now());
-  const lines = await engine.links.previewCommands(input.lab, edit, image);
-  // An edit adds faults if it produces some from an empty list. Only then is the sidecar's image needed.
+  const commandLines = await engine.links.previewCommands(input.lab, edit, image);
+  // The sidecar's image is only needed to add faults. An edit does that if it produces faults from an empty list.
   const addsFaults = () => edit([]).length > 0;
   const needsImage = engine.traits.hasSidecars === true && addsFaults();
-  return { title, lines, buildsImage: needsImage && !(await engine.images.has(image)) };
+  return { title, lines: commandLines, buildsImage: needsImage && !(await engine.images.has(image)) };
 }
 
 function planAnyChange(deps: LinkDeps, input: CallInput<'links.preview'>): Promise<PlannedLinkChange> {
@@ -98,6 +93,7 @@ function planAnyChange(deps: LinkDeps, input: CallInput<'links.preview'>): Promi
   return planHealing(deps, input.lab);
 }
 
+/** A change of link faults that has been validated, and that the engine can apply or preview. */
 interface PlannedLinkChange {
   readonly title: string;
   /**
@@ -130,9 +126,9 @@ async function planLabPartition(deps: LinkDeps, input: CallInput<'links.partitio
     ? { name: lab, nodes, databases: [] }
     : await deps.labs.inspect(lab, { timeout: rolesTimeoutMs });
   const { title, links } = planPartition(view, partition);
-  const inNetwork = (link: LinkInput) => (network === undefined ? link : { ...link, network });
+  const limitToNetwork = (link: LinkInput) => (network === undefined ? link : { ...link, network });
   // A pair of nodes without a link between them is skipped, instead of causing an error.
-  const cuts = resolveRequestedLinks(lab, resources, links.map(inNetwork), { skipsUnlinked: true });
+  const cuts = resolveRequestedLinks(lab, resources, links.map(limitToNetwork), { skipsUnlinked: true });
   if (cuts.length === 0) throw new LabError('input/invalid', 'These nodes have no link to cut.', { field: 'network' });
   return buildChange(network === undefined ? title : `${title} (in ${network})`, applyPartition, cuts, seconds);
 }
@@ -150,12 +146,12 @@ function buildChange(
   links: readonly LabLink[],
   seconds: number | undefined,
 ): PlannedLinkChange {
-  if (seconds === undefined) return { title, editAt: () => (current) => mergeFaults(current, links) };
+  if (seconds === undefined) return { title, editAt: () => (currentFaults) => mergeFaults(currentFaults, links) };
   const withExpiry = (startedAt: Millis) =>
     links.map((link) => ({ ...link, until: startedAt + Math.round(seconds * 1000) }));
   return {
     title: `${title}, for ${seconds} s`,
-    editAt: (startedAt) => (current) => mergeFaults(current, withExpiry(startedAt)),
+    editAt: (startedAt) => (currentFaults) => mergeFaults(currentFaults, withExpiry(startedAt)),
   };
 }
 
@@ -167,11 +163,11 @@ export const editLinks = (
   deps: LinkDeps,
   lab: string,
   edit: LinkEdit,
-  options?: LinkChangeHooks,
-): Promise<LinksChanged> => applyChange(deps, lab, { title: 'Change the links', editAt: () => edit }, options);
+  hooks?: LinkChangeHooks,
+): Promise<LinksChanged> => applyChange(deps, lab, { title: 'Change the links', editAt: () => edit }, hooks);
 
 /**
- * Lets the `check` hook refuse the change, then has the engine apply it. Returns the faults that the lab has
+ * Lets the `beforeChange` hook refuse the change, then has the engine apply it. Returns the faults that the lab has
  * afterwards.
  */
 async function applyChange(
@@ -185,12 +181,12 @@ async function applyChange(
   let startedAt = Date.now();
   // Start the clock only when the edit is applied, so that building the image or waiting for another change does not
   // shorten a timed fault.
-  const edit: LinkEdit = (current) => {
+  const edit: LinkEdit = (currentFaults) => {
     startedAt = Date.now();
-    return editAt(startedAt)(current);
+    return editAt(startedAt)(currentFaults);
   };
-  // The second argument discards the build's output.
-  const ensureSidecarImage = () => images.ensure(netImage, () => undefined, signal, engine);
+  const discardBuildOutput = () => undefined;
+  const ensureSidecarImage = () => images.ensure(netImage, discardBuildOutput, signal, engine);
   const links = await engine.links.change(lab, edit, { signal, onCommand, image: ensureSidecarImage });
   return { title, links, startedAt, endedAt: Date.now() };
 }

@@ -16,7 +16,10 @@ import type { ObservedLab, ObserverPart } from './observed-lab.ts';
  */
 const attemptTimeoutMs = 8000;
 
-/** A target: a server, and an address by which clients reach that server. */
+/**
+ * A server, and an address by which clients reach that server. In this file, a client is named by the node that it runs
+ * on.
+ */
 export interface ClientTarget {
   readonly node: string;
   /** E.g. `tcp:172.28.31.11:6641`. */
@@ -25,15 +28,14 @@ export interface ClientTarget {
   readonly acceptsWrites: boolean;
   /** Set if this is not the server's usual address: the nodes whose clients are configured with it. */
   readonly configuredOn?: readonly string[];
-  /** Set if this target tests one client's own login: the node of that client. See {@link ClientProbe.hasOwnLogin}. */
+  /** Set if this target tests one client's own login: that client. See {@link ClientProbe.hasLoginPerClient}. */
   readonly loginOf?: string;
 }
 
 /** One attempt of a client to connect to a server. */
 export interface ClientAttempt extends ClientTarget {
-  /** The node of the client. */
   readonly from: string;
-  /** Opens connections from the node `from`. */
+  /** Opens connections from the client's node. */
   readonly sockets: NodeSockets;
   /** Milliseconds for the whole attempt. */
   readonly timeout: number;
@@ -53,14 +55,13 @@ export interface ClientFailure extends ClientTarget {
 export interface ClientProbe {
   /**
    * Returns the address by which clients reach this server. Null if they do not connect to it in this role, or not yet.
-   * @param writes whether the server is the leader or primary
    */
-  getAddress(replica: Replica, writes: boolean): string | null;
+  getAddress(replica: Replica, isLeader: boolean): string | null;
   /**
    * Returns the address that the client on a node is configured with, if that differs from `getAddress`. Such clients
    * are tried separately, but only with the server that accepts writes.
    */
-  getConfiguredAddress?(from: string, target: ClientTarget): string | undefined;
+  getConfiguredAddress?(clientNode: string, target: ClientTarget): string | undefined;
   /**
    * Set if the client on each node has its own login or certificate, so one that works says nothing about the others.
    */
@@ -103,13 +104,13 @@ interface ProbedPath {
 }
 
 /**
- * Checks whether clients can connect to the servers of one database, and turns failures into warnings and outages.
- * A path ({@link ClientPath}) is the periodic connection check of one target. There are three kinds of target:
+ * Checks whether clients can connect to the servers of one database, and turns failures into warnings and outages. A
+ * path ({@link ClientPath}) is the periodic connection check of one target. There are three kinds of target:
  * - usual: a server at the address that `ClientProbe.getAddress` returns;
- * - configured (has `configuredOn`): a server at another address, with which some clients are configured;
- * - login (has `loginOf`): a server at its usual address, tried by one client with its own login.
- * Usual and configured targets are shared: one client that gets through stands for all their clients. A client is named
- * by the node that it runs on.
+ * - configured: a server at another address, with which some clients are configured;
+ * - login: a server at its usual address, tried by one client with its own login.
+ *
+ * Usual and configured targets are *shared*: one client that gets through stands for all their clients.
  */
 class ClientPaths implements ObserverPart {
   #paths: ReadonlyMap<string, ClientPath> = new Map();
@@ -117,8 +118,8 @@ class ClientPaths implements ObserverPart {
   #nodes: readonly WatchedNode[] = [];
   #replicaNodes: readonly string[] = [];
   #replicas: readonly Replica[] = [];
-  #hasEverWorked = false;
-  #closed = false;
+  #haveWritesEverWorked = false;
+  #isClosed = false;
 
   constructor(
     private readonly lab: ObservedLab,
@@ -134,41 +135,41 @@ class ClientPaths implements ObserverPart {
   }
 
   close(): void {
-    this.#closed = true;
+    this.#isClosed = true;
     for (const path of this.#paths.values()) path.close();
   }
 
   /**
    * Updates the set of paths for a database, and adds their latest results to the database:
    * - `refusesClients`, on each server that no client gets through to;
-   * - `clientCheck`, the result for the writer, which is the server that clients would write to;
-   * - `outage`, if no client gets through to the writer. The outage is `initial` if writes have never worked.
+   * - `clientCheck`, the result for the *write path*, which leads to the server that clients would write to;
+   * - `outage`, if no client gets through to that server. The outage is `initial` if writes have never worked.
    */
   annotate(database: DatabaseView): ProbedDatabase {
     this.#replicas = database.replicas;
     this.#replicaNodes = database.replicas.filter(({ kind }) => kind !== 'none').map(({ node }) => node);
-    const allPaths = this.#updatePaths(this.#closed ? [] : this.#listTargets(database));
-    const sharedPaths = allPaths.filter(({ target }) => target.loginOf === undefined);
+    const allPaths = this.#updatePaths(this.#isClosed ? [] : this.#listTargets(database));
+    const sharedPaths = allPaths.filter(({ target }) => !isLoginTarget(target));
     const failures = listFailures(sharedPaths);
     // A single client's login is only to blame if other clients get through to the same address.
-    const loginFailures = listFailures(allPaths.filter(({ target }) => target.loginOf !== undefined)).filter(
-      ({ address }) => sharedPaths.some(({ target, path }) => target.address === address && isWorking(path)),
+    const loginFailures = listFailures(allPaths.filter(({ target }) => isLoginTarget(target))).filter(({ address }) =>
+      sharedPaths.some(({ target, path }) => target.address === address && isWorking(path)),
     );
-    // The writer is the first server that accepts or forwards writes and is not known to fail, with the leader first.
-    // If all such servers fail, the writer is the first of them.
+    // The write path is the first one that can take writes and is not known to fail, with the leader first. If all of
+    // them fail, it is the first of them.
     const forwardsWrites = database.traits.forwardsWrites === true;
-    const writers = sharedPaths
+    const pathsForWrites = sharedPaths
       .filter(({ target }) => target.acceptsWrites || forwardsWrites)
       .toSorted((a, b) => Number(b.target.acceptsWrites) - Number(a.target.acceptsWrites));
-    const writer = writers.find(({ path }) => !isFailing(path)) ?? writers[0];
-    const writerResult = writer?.path.result ?? null;
-    this.#hasEverWorked ||= writerResult?.error === null;
+    const writePath = pathsForWrites.find(({ path }) => !isFailing(path)) ?? pathsForWrites[0];
+    const writeResult = writePath?.path.result ?? null;
+    this.#haveWritesEverWorked ||= writeResult?.error === null;
     // A server only counts as refusing clients if attempts fail at each of its addresses.
     const findServerFailure = (node: string | undefined) => {
       const failsAtEachAddress = sharedPaths.every(({ target, path }) => target.node !== node || isFailing(path));
       return failsAtEachAddress ? failures.find((failure) => failure.node === node) : undefined;
     };
-    const writerFailure = findServerFailure(writer?.target.node);
+    const writeFailure = findServerFailure(writePath?.target.node);
     const replicas = database.replicas.map((replica) => {
       const failure = findServerFailure(replica.node);
       return failure === undefined ? replica : { ...replica, refusesClients: describeFailure(failure) };
@@ -177,18 +178,20 @@ class ClientPaths implements ObserverPart {
       database: {
         ...database,
         replicas,
-        ...(writer === undefined || writerResult === null
+        ...(writePath === undefined || writeResult === null
           ? {}
           : {
               clientCheck: {
-                from: writerResult.from,
-                address: writer.target.address,
-                works: writerResult.error === null,
+                from: writeResult.from,
+                address: writePath.target.address,
+                works: writeResult.error === null,
               },
             }),
-        ...(writerFailure === undefined || database.outage !== undefined
+        ...(writeFailure === undefined || database.outage !== undefined
           ? {}
-          : { outage: { why: describeFailure(writerFailure), ...(this.#hasEverWorked ? {} : { initial: true }) } }),
+          : {
+              outage: { why: describeFailure(writeFailure), ...(this.#haveWritesEverWorked ? {} : { initial: true }) },
+            }),
       },
       warnings: [...failures, ...loginFailures].map((failure) => this.#buildWarning(database, failure)),
     };
@@ -204,13 +207,13 @@ class ClientPaths implements ObserverPart {
     if (state !== 'quorum' || hasTotalOutage) return [];
     return database.replicas.flatMap((replica) => {
       const { node, cut, impaired } = replica;
-      const writes = node === leader;
-      const isImpairedFollower = impaired !== undefined && !writes;
+      const isLeader = node === leader;
+      const isImpairedFollower = impaired !== undefined && !isLeader;
       if (!voting.includes(node) || cut === true || isImpairedFollower) return [];
-      const address = this.probe.getAddress(replica, writes);
+      const address = this.probe.getAddress(replica, isLeader);
       return address === null || this.#listPreferredClients(node).length === 0
         ? []
-        : this.#expandTarget({ node, address, acceptsWrites: writes });
+        : this.#expandTarget({ node, address, acceptsWrites: isLeader });
     });
   }
 
@@ -218,27 +221,29 @@ class ClientPaths implements ObserverPart {
    * Returns one target for each address by which clients try to reach a server, and one for each login that is tried
    * separately.
    */
-  #expandTarget(usual: ClientTarget): readonly ClientTarget[] {
-    const possibleClients = this.#listPossibleClients(usual.node);
+  #expandTarget(usualTarget: ClientTarget): readonly ClientTarget[] {
+    const possibleClients = this.#listPossibleClients(usualTarget.node);
     const configuredAddresses = new Set(
-      possibleClients.flatMap((from) => this.#getConfiguredAddress(from, usual) ?? []),
+      possibleClients.flatMap((clientNode) => this.#getConfiguredAddress(clientNode, usualTarget) ?? []),
     );
-    const configuredTargets = [...configuredAddresses].map((address) => ({
-      ...usual,
+    const configuredTargets = [...configuredAddresses].map((address): ClientTarget => ({
+      ...usualTarget,
       address,
-      configuredOn: possibleClients.filter((from) => this.#getConfiguredAddress(from, usual) === address),
+      configuredOn: possibleClients.filter(
+        (clientNode) => this.#getConfiguredAddress(clientNode, usualTarget) === address,
+      ),
     }));
     const { hasOwnLogin = false, sharesLogins = false } = this.probe;
     const loginTargets =
-      usual.acceptsWrites && hasOwnLogin && !sharesLogins
-        ? possibleClients.map((loginOf) => ({ ...usual, loginOf }))
+      usualTarget.acceptsWrites && hasOwnLogin && !sharesLogins
+        ? possibleClients.map((loginOf) => ({ ...usualTarget, loginOf }))
         : [];
-    const isUsualAddressUsed = this.#listTargetClients(usual).length > 0;
-    return [...(isUsualAddressUsed ? [usual] : []), ...configuredTargets, ...loginTargets];
+    const isUsualAddressUsed = this.#listTargetClients(usualTarget).length > 0;
+    return [...(isUsualAddressUsed ? [usualTarget] : []), ...configuredTargets, ...loginTargets];
   }
 
-  #getConfiguredAddress(from: string, target: ClientTarget): string | undefined {
-    return target.acceptsWrites ? this.probe.getConfiguredAddress?.(from, target) : undefined;
+  #getConfiguredAddress(clientNode: string, target: ClientTarget): string | undefined {
+    return target.acceptsWrites ? this.probe.getConfiguredAddress?.(clientNode, target) : undefined;
   }
 
   /**
@@ -248,7 +253,7 @@ class ClientPaths implements ObserverPart {
   #listTargetClients(target: ClientTarget): readonly string[] {
     if (target.loginOf !== undefined) return [target.loginOf];
     if (target.configuredOn !== undefined) return target.configuredOn;
-    const usesUsualAddress = (from: string) => this.#getConfiguredAddress(from, target) === undefined;
+    const usesUsualAddress = (clientNode: string) => this.#getConfiguredAddress(clientNode, target) === undefined;
     const preferredClients = this.#listPreferredClients(target.node).filter(usesUsualAddress);
     return preferredClients.length > 0
       ? preferredClients
@@ -262,14 +267,22 @@ class ClientPaths implements ObserverPart {
    */
   #updatePaths(targets: readonly ClientTarget[]): readonly ProbedPath[] {
     const entries = targets.map((target) => {
-      const { id, since } = this.#nodes.find(({ name }) => name === target.node) ?? {};
-      // `isLocal` is true while only the server's own node can run a client, e.g. because no other has responded yet.
-      const isLocal = this.#listPreferredClients(target.node).includes(target.node);
+      const { id: containerId, since: startedAt } = this.#nodes.find(({ name }) => name === target.node) ?? {};
+      const hasOnlyLocalClient = this.#listPreferredClients(target.node).includes(target.node);
       // The key leaves out which clients are configured with the address: reconfiguring one of them must not reset the
       // result for the others.
-      const identity = { ...target, configuredOn: target.configuredOn !== undefined };
-      const key = JSON.stringify([identity, id, since, this.#reachedBy(target.node), isLocal]);
-      return { key, target, path: this.#paths.get(key) ?? this.#open(key, target) };
+      const { configuredOn, ...targetIdentity } = target;
+      const isConfiguredTarget = configuredOn !== undefined;
+      const reachingNodes = this.#getReachingNodes(target.node);
+      const key = JSON.stringify([
+        targetIdentity,
+        isConfiguredTarget,
+        containerId,
+        startedAt,
+        reachingNodes,
+        hasOnlyLocalClient,
+      ]);
+      return { key, target, path: this.#paths.get(key) ?? this.#openPath(key, target) };
     });
     this.#targets = new Map(entries.map(({ key, target }) => [key, target]));
     const currentPaths = new Map(entries.map(({ key, path }) => [key, path]));
@@ -279,17 +292,22 @@ class ClientPaths implements ObserverPart {
   }
 
   /** Starts the periodic check of a target. */
-  #open(key: string, target: ClientTarget): ClientPath {
+  #openPath(key: string, target: ClientTarget): ClientPath {
     const { lab, probe } = this;
-    const isUsualTarget = (target.loginOf ?? target.configuredOn) === undefined;
+    const isUsualTarget = !isLoginTarget(target) && target.configuredOn === undefined;
     return new ClientPath({
-      frequency: target.acceptsWrites && target.loginOf === undefined ? 'often' : 'rarely',
+      frequency: target.acceptsWrites && !isLoginTarget(target) ? 'often' : 'rarely',
       // A refusal may be due to one client's login, so the client on the server's own node then repeats the attempt.
       witness: probe.hasOwnLogin === true && isUsualTarget ? target.node : undefined,
       clients: () => this.#listTargetClients(this.#targets.get(key) ?? target),
-      attempt: (from) => {
-        const sockets = lab.sockets(lab.nodes.findByName(from)?.id ?? '');
-        return probe.attempt({ ...target, from, sockets, timeout: attemptTimeoutMs * sockets.timeoutFactor });
+      attempt: (clientNode) => {
+        const sockets = lab.sockets(lab.nodes.findByName(clientNode)?.id ?? '');
+        return probe.attempt({
+          ...target,
+          from: clientNode,
+          sockets,
+          timeout: attemptTimeoutMs * sockets.timeoutFactor,
+        });
       },
       now: lab.now,
       onChange: lab.reportChange,
@@ -305,26 +323,25 @@ class ClientPaths implements ObserverPart {
    */
   #listPreferredClients(server: string): readonly string[] {
     const possibleClients = this.#listPossibleClients(server);
-    const others = possibleClients.filter((name) => name !== server);
-    return others.length > 0 || this.#reachedBy(server) !== undefined ? others : possibleClients;
+    const remoteClients = possibleClients.filter((name) => name !== server);
+    const hasCutLink = this.#getReachingNodes(server) !== undefined;
+    return remoteClients.length > 0 || hasCutLink ? remoteClients : possibleClients;
   }
 
   /**
    * Lists the nodes whose clients can try a server. Those behind a cut link are left out, since their result is known.
    */
   #listPossibleClients(server: string): readonly string[] {
-    const reachedBy = this.#reachedBy(server);
+    const reachingNodes = this.#getReachingNodes(server);
     return this.#nodes
       .filter(({ state, detached }) => state === 'running' && detached.length === 0)
       .map(({ name }) => name)
       .filter((name) => this.probe.canRunOn?.(name) ?? this.#replicaNodes.includes(name))
-      .filter((name) => name === server || reachedBy?.includes(name) !== false);
+      .filter((name) => name === server || reachingNodes === undefined || reachingNodes.includes(name));
   }
 
-  /**
-   * Returns the nodes that can still reach a server despite cut links. Undefined if no node is cut off from the server.
-   */
-  #reachedBy(server: string): readonly string[] | undefined {
+  /** Returns the nodes that can still reach a server despite cut links. Undefined if no link to the server is cut. */
+  #getReachingNodes(server: string): readonly string[] | undefined {
     return this.#replicas.find(({ node }) => node === server)?.reachedBy;
   }
 
@@ -341,7 +358,7 @@ class ClientPaths implements ObserverPart {
       quote,
       ...this.probe.explain(failure),
       // An `unfinished` warning is hidden while the cluster is being formed.
-      ...(this.#hasEverWorked ? {} : { unfinished: true }),
+      ...(this.#haveWritesEverWorked ? {} : { unfinished: true }),
     };
   }
 }
@@ -349,6 +366,8 @@ class ClientPaths implements ObserverPart {
 // A path without a result yet is neither working nor failing.
 const isWorking = ({ result }: ClientPath): boolean => result?.error === null;
 const isFailing = ({ result }: ClientPath): boolean => result !== null && result.error !== null;
+
+const isLoginTarget = (target: ClientTarget): boolean => target.loginOf !== undefined;
 
 const listFailures = (paths: readonly ProbedPath[]): readonly ClientFailure[] =>
   paths.flatMap(({ target, path: { result } }) =>

@@ -28,21 +28,21 @@ export interface LossConsent {
 
 /**
  * Returns the user's consent for an action with {@link forceParameter}.
- * @param settings other settings that the suggested command must repeat
+ * @param settingsToRepeat other settings that the suggested command must repeat
  */
 export function getActionConsent(
-  action: string,
+  actionId: string,
   actionRequest: ActionRequest,
-  settings: ActionRequest['settings'] = {},
+  settingsToRepeat: ActionRequest['settings'] = {},
 ): LossConsent {
-  const target = actionRequest.node === null ? {} : { node: actionRequest.node };
+  const nodeField = actionRequest.node === null ? {} : { node: actionRequest.node };
   return {
     force: actionRequest.settings[forceParameter.key] === true,
     howToForce: quoteRemedy(actionRequest.request.name, {
       do: 'action',
-      action,
-      ...target,
-      settings: { ...settings, force: true },
+      action: actionId,
+      ...nodeField,
+      settings: { ...settingsToRepeat, force: true },
     }),
   };
 }

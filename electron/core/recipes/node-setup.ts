@@ -10,8 +10,8 @@ import { getDeployedVersion } from './versions.ts';
 type SetupRecipe = Pick<Recipe, 'image' | 'versions' | 'disk'>;
 
 /**
- * Returns the name of the image with which the nodes of a lab are created. `versions.secondImage` is the version
- * (`previous` or `current`) that the recipe's default image does not contain.
+ * Returns the name of the image with which the nodes of a lab are created. A recipe with two versions of its product
+ * has a second image, for the version that its default image does not contain.
  */
 export const getNodeImageName = (
   { image, versions }: SetupRecipe,
@@ -22,14 +22,14 @@ export const getNodeImageName = (
     : image;
 
 /**
- * Adapts a plan to the settings `version` and `diskFaults`: selects the image, and inserts a setup step after each step
- * that starts nodes, before any server starts there.
+ * Adapts a plan to the lab's version and to its setting `diskFaults`. It selects the image, and inserts a setup step
+ * after each step that starts nodes, before any server starts there.
  */
 export function withNodeSetup(recipe: SetupRecipe, lab: LabContext, steps: readonly Step[]): readonly Step[] {
-  let isLastStepSetup = false;
+  let hasJustInsertedSetup = false;
   return steps.flatMap((step): readonly Step[] => {
-    const followsSetup = isLastStepSetup;
-    isLastStepSetup = false;
+    const followsSetup = hasJustInsertedSetup;
+    hasJustInsertedSetup = false;
     if (step.kind === 'image' && step.image === recipe.image)
       return [{ ...step, image: getNodeImageName(recipe, lab.request) }];
     if (step.kind === 'commands' && followsSetup) {
@@ -38,9 +38,9 @@ export function withNodeSetup(recipe: SetupRecipe, lab: LabContext, steps: reado
       delete delayedStep.asNodesStart;
       return [delayedStep];
     }
-    const setup = step.kind === 'nodes' ? buildSetupStep(recipe, lab, step) : null;
-    isLastStepSetup = setup !== null;
-    return setup === null ? [step] : [step, setup];
+    const setupStep = step.kind === 'nodes' ? buildSetupStep(recipe, lab, step) : null;
+    hasJustInsertedSetup = setupStep !== null;
+    return setupStep === null ? [step] : [step, setupStep];
   });
 }
 
@@ -61,7 +61,7 @@ function buildSetupStep(
   // A node is new if the step replaces its container, or its container has never been started.
   const isNew = (node: string) =>
     step.replacedNodes?.includes(node) === true ||
-    resources.nodes.every((one) => one.node !== node || one.state === 'created');
+    !resources.nodes.some((one) => one.node === node && one.state !== 'created');
   const listInstallCommands = (node: string) => (isNew(node) ? (versionsToInstall?.install?.(node) ?? []) : []);
   const chains = step.nodes
     .filter(({ labels }) => getAuxiliaryRole(labels) === null)

@@ -28,17 +28,17 @@ const inspectTimeoutMs = 10_000;
 export async function findReplicaComparer(
   deps: GuardDeps,
   lab: string,
-  found: FoundResources,
+  resources: FoundResources,
 ): Promise<ReplicaComparer | null> {
-  const request = readRequestOrGuess(lab, found);
-  const recipe = findLabRecipe(deps.recipes, request, found);
+  const request = readRequestOrGuess(lab, resources);
+  const recipe = findLabRecipe(deps.recipes, request, resources);
   if (recipe?.createComparer === undefined || recipe.info.databases.every(hasVotes)) return null;
-  const subnets = deriveLabSubnets(found, listNetworkRoles(recipe, request));
+  const subnets = deriveLabSubnets(resources, listNetworkRoles(recipe, request));
   if (subnets === null) return null;
   return recipe.createComparer({
     request,
     subnets,
-    found,
+    found: resources,
     view: null,
     ...(await resolveImageTags(deps.images, recipe, request)),
   });

@@ -15,22 +15,24 @@ export function observeDuringRun(
   run: Pick<LiveRun, 'kind' | 'lab' | 'record' | 'watch'>,
   labs: Pick<Labs, 'keepObserving'>,
 ): () => void {
-  let release: (() => void) | null = null;
-  const unwatch = run.watch(() => {
-    const leadSteps = run.kind === 'deploy' ? 0 : 1;
-    if (isWaitNear(run.record.steps, leadSteps)) release ??= labs.keepObserving(run.lab);
+  let stopObserving: (() => void) | null = null;
+  const stopWatchingRun = run.watch(() => {
+    const stepsAhead = run.kind === 'deploy' ? 0 : 1;
+    if (isWaitNear(run.record.steps, stepsAhead)) stopObserving ??= labs.keepObserving(run.lab);
   });
   return () => {
-    unwatch();
-    release?.();
+    stopWatchingRun();
+    stopObserving?.();
   };
 }
 
 /**
- * Whether the step that comes `leadSteps` before the first wait has started. Also true if there is no wait, or if it is
- * the first step.
+ * Whether the step that comes `stepsAhead` before the first wait has started. Also true if there is no wait, or if it
+ * is the first step.
  */
-function isWaitNear(steps: readonly StepRecord[], leadSteps: number): boolean {
-  const firstWait = steps.findIndex(({ step }) => step.kind === 'wait');
-  return firstWait < 1 || steps[firstWait - leadSteps]?.state !== 'todo';
+function isWaitNear(steps: readonly StepRecord[], stepsAhead: number): boolean {
+  const firstWaitIndex = steps.findIndex(({ step }) => step.kind === 'wait');
+  const hasWait = firstWaitIndex !== -1;
+  if (!hasWait || firstWaitIndex === 0) return true;
+  return steps[firstWaitIndex - stepsAhead]?.state !== 'todo';
 }

@@ -222,9 +222,15 @@ export class RunPlanner {
         ...overrides,
         ...(await findResumedRecovery(this.deps, lab, input)),
       });
-      return { ...planned, steps: withRecoveryRecord(this.deps, lab, input, planned) };
+      const { nodesToDelete } = planned;
+      const steps = withRecoveryRecord(this.deps, lab, input, {
+        title: planned.title,
+        steps: planned.steps,
+        ...(nodesToDelete === undefined ? {} : { gaveUp: nodesToDelete }),
+      });
+      return { ...planned, steps };
     };
-    const { title, steps, gaveUp } = await planNow({});
+    const { title, steps, nodesToDelete } = await planNow({});
     const replan = async () => {
       // An upgrade that failed after it had removed a container has left that node missing.
       await recreateMissingNodes(this.deps, lab);
@@ -241,7 +247,7 @@ export class RunPlanner {
       // The terminals stay open, so the count of closed ones is 0.
       closeTerminals: () => 0,
     };
-    const isRecovery = gaveUp !== undefined;
+    const isRecovery = nodesToDelete !== undefined;
     if (!isRecovery) return plan;
     return {
       ...plan,
@@ -271,7 +277,7 @@ export class RunPlanner {
     lab: string,
     input: ActionInput,
     overrides: Pick<ActionRequest, 'isRetry' | 'gaveUp'> = {},
-  ): Promise<{ readonly title: string; readonly steps: readonly Step[]; readonly gaveUp?: readonly string[] }> {
+  ): Promise<{ readonly title: string; readonly steps: readonly Step[]; readonly nodesToDelete?: readonly string[] }> {
     const { title, action, node, settings } = await this.readAction(lab, input);
     const labState = await this.actionRequest(lab);
     // If the action makes a node rejoin in a certain role, the title names that role.
@@ -283,7 +289,7 @@ export class RunPlanner {
     return {
       title: rejoinRole === undefined || node === null ? title : bringBackTitle(node, rejoinRole),
       steps: planAction(action, request),
-      ...(action.listDeletedNodes && { gaveUp: action.listDeletedNodes(request) }),
+      ...(action.listDeletedNodes && { nodesToDelete: action.listDeletedNodes(request) }),
     };
   }
 

@@ -2,15 +2,13 @@ import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { compareNames } from '../../../shared/text/name-order.ts';
 import type { HostEnvironment } from '../../lib/host.ts';
+import type { EndpointOptions } from './endpoint.ts';
 
 /** A Docker CLI context: a named endpoint of an engine. */
-export interface DockerContext {
+export interface DockerContext extends EndpointOptions {
   readonly name: string;
   /** E.g. `unix:///run/user/1000/docker.sock` or `ssh://me@far`; undefined if the context has no Docker endpoint. */
   readonly url: string | undefined;
-  /** The folder with its certificates; undefined if it has none. */
-  readonly certificates?: string | undefined;
-  readonly skipVerify: boolean;
 }
 
 /**

@@ -13,9 +13,9 @@ export class EngineHttpError extends Error {
 
 /** The error for a request that timed out. */
 export class EngineTimeoutError extends LabError {
-  /** @param what what the request does, e.g. `start the node` */
-  constructor(what: string, timeoutMs: number) {
-    super('engine/unreachable', `The container engine did not respond within ${timeoutMs / 1000} s (${what}).`);
+  /** @param purpose what the request does, e.g. `start the node` */
+  constructor(purpose: string, timeoutMs: number) {
+    super('engine/unreachable', `The container engine did not respond within ${timeoutMs / 1000} s (${purpose}).`);
   }
 }
 
@@ -25,10 +25,10 @@ const subnetTakenPattern = /pool overlaps|subnet .*(already|is) (being )?used|ov
 
 /**
  * Converts the error of a Docker API request into a LabError, with the engine's own message as `detail`.
- * @param what what the request does, e.g. `start the node`
+ * @param purpose what the request does, e.g. `start the node`
  * @param subnet named in the message if the subnet is already in use
  */
-export function toEngineError(thrown: unknown, what: string, subnet?: string): LabError {
+export function toEngineError(thrown: unknown, purpose: string, subnet?: string): LabError {
   if (thrown instanceof LabError) return thrown;
   const error: NodeJS.ErrnoException = thrown instanceof Error ? thrown : new Error(String(thrown));
   const detail = error.message;
@@ -49,15 +49,15 @@ export function toEngineError(thrown: unknown, what: string, subnet?: string): L
   if (status === 404 && /image/i.test(detail)) {
     return new LabError('image/unavailable', `Image not found: ${detail}`, options);
   }
-  if (status === 404) return new LabError('engine/not-found', `The engine could not ${what}: ${detail}`, options);
+  if (status === 404) return new LabError('engine/not-found', `The engine could not ${purpose}: ${detail}`, options);
   if (notRunningPattern.test(detail)) {
     const state = /paused/i.test(detail) ? 'The node is paused' : 'The node is not running';
-    return new LabError('node/not-running', `${state}: the engine could not ${what}.`, options);
+    return new LabError('node/not-running', `${state}: the engine could not ${purpose}.`, options);
   }
   if (status === 409 || /already in use|already exists/i.test(detail)) {
-    return new LabError('engine/conflict', `The engine could not ${what}: ${detail}`, options);
+    return new LabError('engine/conflict', `The engine could not ${purpose}: ${detail}`, options);
   }
-  return new LabError('engine/refused', `The engine could not ${what}: ${detail}`, options);
+  return new LabError('engine/refused', `The engine could not ${purpose}: ${detail}`, options);
 }
 
 function parseErrorMessage(body: string): string {

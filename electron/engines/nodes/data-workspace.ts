@@ -23,8 +23,8 @@ export interface WorkspaceSetup {
   readonly discard?: string | null;
 }
 
-/** Opening and closing can each include dropping a large scratch database. */
-const timeoutMs = 180_000;
+/** The timeout for opening or closing a workspace. Either can include dropping a large scratch database. */
+const openOrCloseTimeoutMs = 180_000;
 
 /**
  * A shell script that unpacks the programs from the start of stdin. `$0` is the workspace folder, and `$1` the size of
@@ -42,9 +42,8 @@ export function readResourcePrograms(...path: readonly string[]): ReadonlyMap<st
 
 /**
  * A temporary folder in a node, for the files of one operation that saves or loads a product's data. A "holder" process
- * in the node owns the folder, and removes it when its stdin closes. So the folder disappears even if this process is
- * killed. `place` is the node, together with its engine. `resources/node-programs/data/data-workspace` describes the
- * folder's layout.
+ * in the node owns the folder, and removes it when its stdin closes. So the folder disappears even if Quorate is
+ * killed. `resources/node-programs/data/data-workspace` describes the folder's layout.
  */
 export class DataWorkspace {
   readonly folder = `/var/tmp/quorate-data.${randomUUID().slice(0, 8)}`;
@@ -57,8 +56,8 @@ export class DataWorkspace {
   private constructor(readonly place: CopyEndpoint) {}
 
   /** Creates a workspace in a node. @throws LabError 'node/not-running' | 'command/*' | 'engine/*' */
-  static async open(place: CopyEndpoint, setup: WorkspaceSetup): Promise<DataWorkspace> {
-    const workspace = new DataWorkspace(place);
+  static async open(endpoint: CopyEndpoint, setup: WorkspaceSetup): Promise<DataWorkspace> {
+    const workspace = new DataWorkspace(endpoint);
     await workspace.#start(await packPrograms(setup));
     return workspace;
   }
@@ -69,19 +68,16 @@ export class DataWorkspace {
   }
 
   /**
-   * Builds the command that runs a script of the recipe. In the mode `complete`, the script continues even if this
-   * process is killed.
+   * Builds the command that runs a script of the recipe. In the mode `complete`, the script continues even if Quorate
+   * is killed.
    */
   scriptCommand(mode: 'run' | 'complete', script: string): readonly string[] {
     return [`${this.folder}/bin/data-workspace`, mode, script.trim()];
   }
 
-  /**
-   * Builds the command that gives the received files their names, and makes them the arguments of later scripts.
-   * @param unpacks whether packed files are also unpacked
-   */
-  unpackCommand(names: readonly string[], unpacks: boolean): readonly string[] {
-    return [`${this.folder}/bin/data-unpack`, unpacks ? 'unpack' : 'keep', ...names];
+  /** Builds the command that gives the uploaded files their names, and makes them the arguments of later scripts. */
+  unpackCommand(names: readonly string[], unpacksArchives: boolean): readonly string[] {
+    return [`${this.folder}/bin/data-unpack`, unpacksArchives ? 'unpack' : 'keep', ...names];
   }
 
   /** Runs a script and streams its output. @throws LabError */
@@ -103,21 +99,23 @@ export class DataWorkspace {
     const { engine, node } = this.place;
     this.#holder.endInput();
     if ((await engine.inspectNode(node.id))?.state !== 'running') return;
-    const exitCode = await withTimeout(this.#exited, timeoutMs, () => this.#createError('command/timeout', 'removed'));
+    const exitCode = await withTimeout(this.#exited, openOrCloseTimeoutMs, () =>
+      this.#createError('command/timeout', 'removed'),
+    );
     if (exitCode !== 0 && exitCode !== null) throw this.#createError('command/failed', 'removed');
   }
 
   /** Starts the holder and sends it the tar of programs. Its first output, the free space, shows that it is ready. */
-  async #start(programs: Buffer): Promise<void> {
+  async #start(programsTar: Buffer): Promise<void> {
     const { engine, node } = this.place;
-    const command = ['sh', '-c', bootstrapScript, this.folder, String(programs.length)];
+    const command = ['sh', '-c', bootstrapScript, this.folder, String(programsTar.length)];
     const holder = await engine.attach(node.id, command, { tty: false });
     this.#holder = holder;
     const firstOutput = new Promise<Uint8Array>((resolve) => holder.onData(resolve));
     holder.onError((bytes) => (this.#stderr = (this.#stderr + Buffer.from(bytes).toString()).slice(-4000)));
     this.#exited = new Promise((resolve) => holder.onEnd(resolve));
-    holder.write(programs);
-    const outputOrExitCode = await withTimeout(Promise.race([firstOutput, this.#exited]), timeoutMs, () => {
+    holder.write(programsTar);
+    const outputOrExitCode = await withTimeout(Promise.race([firstOutput, this.#exited]), openOrCloseTimeoutMs, () => {
       holder.endInput();
       return this.#createError('command/timeout', 'created');
     });
@@ -126,9 +124,9 @@ export class DataWorkspace {
     this.freeBytes = Number(Buffer.from(outputOrExitCode).toString());
   }
 
-  #createError(code: 'command/failed' | 'command/timeout', what: 'created' | 'removed'): LabError {
-    const timeoutSuffix = code === 'command/timeout' ? ` within ${timeoutMs / 1000} s` : '';
-    const message = `The temporary data in ${this.folder} on ${this.node} could not be ${what}${timeoutSuffix}.`;
+  #createError(code: 'command/failed' | 'command/timeout', failedAction: 'created' | 'removed'): LabError {
+    const timeoutSuffix = code === 'command/timeout' ? ` within ${openOrCloseTimeoutMs / 1000} s` : '';
+    const message = `The temporary data in ${this.folder} on ${this.node} could not be ${failedAction}${timeoutSuffix}.`;
     return new LabError(code, message, { detail: this.#stderr });
   }
 }

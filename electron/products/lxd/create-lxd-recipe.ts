@@ -27,10 +27,12 @@ export function createLxdRecipe(dialect: LxdDialect): Recipe {
     image: dialect.kind,
     logs: [getLxdLogFile(dialect.kind)],
     ports: () => [{ transport: 'TCP', port: apiPort, name: 'API, dqlite' }],
+    // `trace` shows that the next version has used a node's data: the file then contains the text.
     upgrade: { image: `${dialect.kind}-next`, trace: { file: dialect.localDatabase, text: dialect.nextPatch } },
     versions: describeLxdVersions(dialect),
     disk: {
       parts: [{ folders: [dialect.folder], user: null }],
+      // The disk can only be wiped. This tells the user why it cannot be made slow, full or failing.
       whyNotReal: 'dqlite writes its log with asynchronous I/O, which Quorate can neither delay nor take back',
       // 'unknown': inspect the node's files for instances and volumes, instead of relying on the cluster's list.
       beforeWipe: (lab, consent) => guardLocalData(dialect, lab, 'unknown', consent),
@@ -44,9 +46,9 @@ export function createLxdRecipe(dialect: LxdDialect): Recipe {
     actions: lxdActions(dialect),
     canary: {
       database: 'dqlite',
-      client: (from) => createLxdTestClient(from, dialect.socket),
+      client: (clientNode) => createLxdTestClient(clientNode, dialect.socket),
       // A follower sends each statement of a transaction to the leader and waits for its result, so a write crosses a
-      // delayed link many times. Quorate's timeouts for writes allow for that with this weight.
+      // delayed link many times. This weight lengthens the timeouts of writes accordingly.
       linkWeight: 5,
       // runit restarts the daemon after the kill.
       killServer: (node) => on(node, 'sv', 'kill', dialect.service),

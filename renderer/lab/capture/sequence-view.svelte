@@ -97,7 +97,7 @@
         </p>{/if}
       <ol>
         {#each rows as row, index (earlierRowCount + index)}
-          <SequenceRow {row} before={rows[index - 1]} {parties} firstMicros={capture.firstMicros} />
+          <SequenceRow {row} previousRow={rows[index - 1]} {parties} firstPacketMicros={capture.firstMicros} />
         {/each}
       </ol>
     </div>

@@ -5,16 +5,15 @@ import { formatCountWithNoun } from '../../lib/format.ts';
 import type { DisruptiveAction } from '../breaking/disruptive-action.ts';
 
 /** Chooses the form of a verb for the number of databases in its subject. */
-const conjugate = (databases: number, singular: string, plural: string) => (databases === 1 ? singular : plural);
-const are = (number: number) => (number === 1 ? 'is' : 'are');
-const canTakeOver = (standbyCount: number, phrases: RolePhrases) =>
+const conjugate = (databaseCount: number, singular: string, plural: string) =>
+  databaseCount === 1 ? singular : plural;
+const isOrAre = (count: number) => (count === 1 ? 'is' : 'are');
+const describeTakeover = (standbyCount: number, phrases: RolePhrases) =>
   `${standbyCount === 0 ? `no ${phrases.backup}` : phrases.backups(standbyCount)} can take over`;
 
 /**
  * The texts of the Break menu and of the confirmations for actions on nodes, including the forecasts of what they do to
- * the databases.
- * A key that ends in `Go` is a confirm button, `Lead` is the explanation in a dialog, and `Means` explains a menu item.
- * `RolePhrases` has a product's own terms for its primary and its standbys (`backup`).
+ * the databases. `RolePhrases` has a product's own terms for its primary and its standbys.
  */
 export const breakWords = {
   break: {
@@ -96,8 +95,8 @@ export const breakWords = {
       cut: (node: string) => `Disconnect ${node}`,
       process: (node: string) => `Kill the database server on ${node}`,
     } satisfies Record<DisruptiveAction, (node: string) => string>,
-    question: (does: string) => `${does}?`,
-    andMeasure: (does: string) => `${does} and measure`,
+    question: (actionText: string) => `${actionText}?`,
+    andMeasure: (actionText: string) => `${actionText} and measure`,
     means: {
       kill: 'SIGKILL: no clean shutdown',
       stop: 'SIGTERM: a clean shutdown',
@@ -115,8 +114,8 @@ export const breakWords = {
     addQuestion: (lab: string) => `Add a node to ${lab}?`,
     addGo: 'Add node',
     adds: 'Quorate creates one more node and joins it to the cluster.',
-    grows: (databases: readonly string[], voters: number, canLose: number) =>
-      `${formatList(databases)} ${conjugate(databases.length, 'grows', 'grow')} from ${formatCountWithNoun(voters, 'voter')} to ${String(voters + 1)} and can then lose ${String(canLose)}.`,
+    grows: (databases: readonly string[], voters: number, tolerableFailures: number) =>
+      `${formatList(databases)} ${conjugate(databases.length, 'grows', 'grow')} from ${formatCountWithNoun(voters, 'voter')} to ${String(voters + 1)} and can then lose ${String(tolerableFailures)}.`,
     mayVote: (product: string) => `${product} decides whether the node gets a vote.`,
     copies: (databases: readonly string[], backup: string) =>
       `The node becomes a ${backup} of ${formatList(databases)}.`,
@@ -136,25 +135,32 @@ export const breakWords = {
     replaceItem: 'Replace…',
     removeItem: 'Remove from the cluster…',
 
-    // The following forecasts complete a sentence whose subject names some databases. `databases` is their number.
-    keeps: (databases: number, remaining: number, voters: number, elects: boolean) =>
-      `${conjugate(databases, 'keeps', 'keep')} quorum (${String(remaining)} of ${String(voters)})${elects ? ` and ${conjugate(databases, 'elects', 'elect')} a new leader` : ''}`,
-    loses: (databases: number, remaining: number, voters: number, needed: number) =>
-      `${conjugate(databases, 'loses', 'lose')} quorum: ${String(remaining)} of ${String(voters)} ${remaining === 1 ? 'responds' : 'respond'}, ${String(needed)} ${are(needed)} needed`,
-    losesOnlyQuorum: (databases: number, remaining: number, voters: number, manager = 'the cluster') =>
-      `${conjugate(databases, 'loses', 'lose')} quorum (${String(remaining)} of ${String(voters)}), but ${manager} does not stop what runs`,
-    /** @param maybe whether the outcome depends on which replica is promoted */
-    stops: (databases: number, maybe: boolean) =>
-      maybe ? 'may stop taking writes, or lose some' : `${conjugate(databases, 'stops', 'stop')} taking writes`,
+    // The following forecasts complete a sentence whose subject names some databases.
+    keeps: (databaseCount: number, remaining: number, voters: number, electsNewLeader: boolean) =>
+      `${conjugate(databaseCount, 'keeps', 'keep')} quorum (${String(remaining)} of ${String(voters)})${electsNewLeader ? ` and ${conjugate(databaseCount, 'elects', 'elect')} a new leader` : ''}`,
+    loses: (databaseCount: number, remaining: number, voters: number, needed: number) =>
+      `${conjugate(databaseCount, 'loses', 'lose')} quorum: ${String(remaining)} of ${String(voters)} ${remaining === 1 ? 'responds' : 'respond'}, ${String(needed)} ${isOrAre(needed)} needed`,
+    losesOnlyQuorum: (databaseCount: number, remaining: number, voters: number, manager = 'the cluster') =>
+      `${conjugate(databaseCount, 'loses', 'lose')} quorum (${String(remaining)} of ${String(voters)}), but ${manager} does not stop what runs`,
+    /** @param isUncertain whether the outcome depends on which replica is promoted */
+    stops: (databaseCount: number, isUncertain: boolean) =>
+      isUncertain
+        ? 'may stop taking writes, or lose some'
+        : `${conjugate(databaseCount, 'stops', 'stop')} taking writes`,
     noEffect: (why: string) => `Changes no longer take effect: ${why}`,
-    keepsActive: (databases: number, standbyCount: number, phrases: RolePhrases) =>
-      `${conjugate(databases, 'keeps its', 'keep their')} ${phrases.missing}, and ${canTakeOver(standbyCount, phrases)}`,
-    /** @param by who promotes a standby, e.g. `Pacemaker`, or null if the user has to */
-    losesActive: (databases: number, by: string | null, standbyCount: number, phrases: RolePhrases) => {
+    keepsActive: (databaseCount: number, standbyCount: number, phrases: RolePhrases) =>
+      `${conjugate(databaseCount, 'keeps its', 'keep their')} ${phrases.missing}, and ${describeTakeover(standbyCount, phrases)}`,
+    /** @param failoverManager e.g. `Pacemaker`, or null if the user has to promote a standby */
+    losesActive: (
+      databaseCount: number,
+      failoverManager: string | null,
+      standbyCount: number,
+      phrases: RolePhrases,
+    ) => {
       if (standbyCount === 0)
-        return `${conjugate(databases, 'loses its', 'lose their')} ${phrases.missing}, and ${canTakeOver(0, phrases)}`;
-      const who = standbyCount === 1 ? `the ${phrases.backup}` : `one of the ${phrases.backups(standbyCount)}`;
-      return `${conjugate(databases, 'takes', 'take')} no writes until ${by === null ? 'you promote' : `${by} promotes`} ${who}`;
+        return `${conjugate(databaseCount, 'loses its', 'lose their')} ${phrases.missing}, and ${describeTakeover(0, phrases)}`;
+      const candidates = standbyCount === 1 ? `the ${phrases.backup}` : `one of the ${phrases.backups(standbyCount)}`;
+      return `${conjugate(databaseCount, 'takes', 'take')} no writes until ${failoverManager === null ? 'you promote' : `${failoverManager} promotes`} ${candidates}`;
     },
     theDrill: 'the drill',
     noVote: 'No database loses a vote',
@@ -167,7 +173,7 @@ export const breakWords = {
     onlyVoter: (node: string, databases: readonly string[]) => `${node} is the only voter of ${formatList(databases)}.`,
     endsQuorum: (databases: readonly string[]) =>
       `${formatList(databases)} ${databases.length > 1 ? 'lose' : 'loses'} quorum: writes stop until a majority responds again.`,
-    shrinks: (databases: readonly string[], voters: number, after: number, canLose: number) =>
-      `${formatList(databases)} ${databases.length > 1 ? 'shrink' : 'shrinks'} from ${String(voters)} voters to ${String(after)} and can then lose ${String(canLose)}.`,
+    shrinks: (databases: readonly string[], voters: number, votersAfter: number, tolerableFailures: number) =>
+      `${formatList(databases)} ${databases.length > 1 ? 'shrink' : 'shrinks'} from ${String(voters)} voters to ${String(votersAfter)} and can then lose ${String(tolerableFailures)}.`,
   },
 } as const;

@@ -205,12 +205,14 @@ class LeavePlanner {
         };
       },
     };
-    const commonOptions = { steps: file.forget, members, isLeaderLater: isLeaderResolvedAtRunTime };
+
     return [
       ...(isLeaderResolvedAtRunTime ? [waitForLeader] : []),
       ...nodes.flatMap((node) =>
         this.#stepPlanner.plan({
-          ...commonOptions,
+          steps: file.forget,
+          members,
+          isLeaderLater: isLeaderResolvedAtRunTime,
           id: `forget:${node}`,
           nodes: [node],
           label: node,

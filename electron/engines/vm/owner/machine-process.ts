@@ -7,16 +7,16 @@ import { readProcessStat } from '../../../lib/process-stat.ts';
  * are reused and other programs start QEMU too.
  * @returns its process id, or null if it is not running
  */
-export async function findMachinePid(id: string): Promise<number | null> {
+export async function findMachinePid(nodeId: string): Promise<number | null> {
   for (const pid of await readdir('/proc'))
-    if (/^\d+$/.test(pid) && (await isMachine(Number(pid), id))) return Number(pid);
+    if (/^\d+$/.test(pid) && (await isQemuOfNode(Number(pid), nodeId))) return Number(pid);
   return null;
 }
 
-async function isMachine(pid: number, id: string): Promise<boolean> {
+async function isQemuOfNode(pid: number, nodeId: string): Promise<boolean> {
   try {
     const argv = (await readFile(`/proc/${pid}/cmdline`, 'utf8')).split('\0');
-    return argv[argv.indexOf('-uuid') + 1] === id;
+    return argv[argv.indexOf('-uuid') + 1] === nodeId;
   } catch {
     // The process has exited.
     return false;
@@ -24,15 +24,15 @@ async function isMachine(pid: number, id: string): Promise<boolean> {
 }
 
 /** Kills the QEMU process of a node, if it still runs, and resolves when it has exited. */
-export async function killMachine(id: string): Promise<void> {
+export async function killMachine(nodeId: string): Promise<void> {
   const deadlineAt = Date.now() + 10_000;
-  const pid = await findMachinePid(id);
+  const pid = await findMachinePid(nodeId);
   if (pid === null) return;
   do {
     if (Date.now() > deadlineAt) throw new Error(`Process ${pid} does not end.`);
     process.kill(pid, 'SIGKILL');
     await setTimeout(10);
-  } while (await isMachine(pid, id));
+  } while (await isQemuOfNode(pid, nodeId));
 }
 
 /**
@@ -42,5 +42,5 @@ export async function killMachine(id: string): Promise<void> {
 export function readProcessUsage(pid: number): { readonly nanos: number; readonly bytes: number } | null {
   const stat = readProcessStat(pid);
   // A clock tick is 10 ms, and a page 4 KiB.
-  return stat && { nanos: stat.ticks * 1e7, bytes: stat.pages * 4096 };
+  return stat === null ? null : { nanos: stat.ticks * 1e7, bytes: stat.pages * 4096 };
 }

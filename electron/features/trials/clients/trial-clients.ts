@@ -22,9 +22,9 @@ export interface TrialClientsDependencies {
   readonly nodes: readonly string[];
   /** Creates the recipe's test client on a node. */
   readonly createClient: (node: string) => TestClient;
-  /** Timeout multipliers: one for a slow engine, and one for impaired links. */
+  /** The timeout factors for a slow engine, and for impaired links. */
   readonly factors: { readonly engine: number; readonly links: number };
-  /** Stops the commands in the nodes through which the clients connect. */
+  /** Closes the relays that the clients connect through. */
   readonly release: () => void;
 }
 
@@ -34,16 +34,16 @@ export interface TrialClientsDependencies {
  * exposes writes that an isolated server acknowledges and later loses.
  */
 export class TrialClients {
-  /** Rechecks pending waits on each response to a writer. */
+  /** Lets callers wait for a condition, which is checked again whenever a writer gets a response. */
   readonly changes = new ConditionWaiter(defaultWriteIntervalMs);
   /** The pinned client of each node. */
   readonly nodeClients: readonly NodeClient[];
   readonly #writers: SeriesWriter[] = [];
 
   constructor(readonly parts: TrialClientsDependencies) {
-    const series = new Map(parts.nodes.map((node, index) => [node, `${parts.id}.${index + 1}`]));
+    const seriesByNode = new Map(parts.nodes.map((node, index) => [node, `${parts.id}.${index + 1}`]));
     this.nodeClients = parts.nodes.map(
-      (node) => new NodeClient({ node, series, client: () => parts.createClient(node) }),
+      (node) => new NodeClient({ node, series: seriesByNode, client: () => parts.createClient(node) }),
     );
   }
 
@@ -51,14 +51,14 @@ export class TrialClients {
     return this.#writers;
   }
 
-  /** The series name of each client. A series is one client's numbered writes. */
+  /** The name of each client's series. */
   get series(): readonly string[] {
     return this.#allClients.map(({ series }) => series);
   }
 
   /**
-   * The name of a series that has no writes. Writing its mark (the row that registers a series) tests whether a server
-   * accepts writes.
+   * The name of a series that is only used to test whether a server accepts writes: only the row that registers the
+   * series is inserted.
    */
   get probeSeries(): string {
     return `${this.parts.id}.look`;
@@ -138,13 +138,15 @@ export class TrialClients {
 export class TrialSockets {
   /** The new container id of each node whose container an upgrade has replaced. */
   readonly replacedContainerIds = new Map<string, string>();
-  readonly #byName: LabSockets;
+  readonly #socketsByNodeName: LabSockets;
 
   constructor(
     engine: NodeAccess,
     private readonly lab: Pick<TrialLab, 'found'>,
   ) {
-    this.#byName = new LabSockets({ attach: (node, ...rest) => engine.attach(this.getContainerId(node), ...rest) });
+    this.#socketsByNodeName = new LabSockets({
+      attach: (node, ...rest) => engine.attach(this.getContainerId(node), ...rest),
+    });
   }
 
   /** Returns the engine's id of a node's current container. */
@@ -154,11 +156,11 @@ export class TrialSockets {
 
   /** Returns the sockets that connect from inside a node. @throws LabError if the lab has no such node */
   forNode(node: string): NodeSockets {
-    return this.#byName.getForNode(requireNodeContainer(this.lab, node).node);
+    return this.#socketsByNodeName.getForNode(requireNodeContainer(this.lab, node).node);
   }
 
   close(): void {
-    this.#byName.close();
+    this.#socketsByNodeName.close();
   }
 }
 
@@ -170,7 +172,7 @@ export function createTrialClients(
   sockets = new TrialSockets(engine, lab),
 ): TrialClients {
   const { request, subnets, canary, found } = lab;
-  const timeoutFactor = getLinkTimeoutFactor(buildKnownLinks(found), canary.linkWeight);
+  const linkTimeoutFactor = getLinkTimeoutFactor(buildKnownLinks(found), canary.linkWeight);
   const replicaNodes = [...new Set([...listReplicaNodes(lab), ...nodes])].toSorted();
   const exec: ClientNode['exec'] = async (node, argv, options) => {
     const container = requireNodeContainer(lab, node);
@@ -191,9 +193,9 @@ export function createTrialClients(
         node,
         sockets: sockets.forNode(node),
         exec,
-        timeoutFactor,
+        timeoutFactor: linkTimeoutFactor,
       }),
-    factors: { engine: engine.traits.timeoutFactor ?? 1, links: timeoutFactor },
+    factors: { engine: engine.traits.timeoutFactor ?? 1, links: linkTimeoutFactor },
     release: () => sockets.close(),
   });
 }

@@ -24,15 +24,17 @@ export interface PacketCapturePoint {
 }
 
 /**
- * What became of a real packet. `no-sender` means that the sending node has no interface for the port, and `no-post`
- * that none of the capture points exists. In both cases, nothing was sent.
+ * What became of a real packet: the capture point at which it arrived, or one of these:
+ * - `lost`: it arrived at none.
+ * - `no-sender`: nothing was sent, because the sending node has no interface for the port.
+ * - `no-post`: nothing was sent, because none of the capture points exists.
  */
 export type PacketArrival = { readonly at: PacketCapturePoint } | 'lost' | 'no-sender' | 'no-post';
 
 type CommandRunner = Pick<Engine, 'exec' | 'attach'>;
 
 const toBigEndian16 = (value: number) => [value >> 8, value & 0xff];
-const macBytes = (mac: string) => mac.split(':').map((part) => parseInt(part, 16));
+const getMacBytes = (mac: string) => mac.split(':').map((part) => parseInt(part, 16));
 
 /**
  * Sends a real packet from the interface of a workload, and waits for it at several capture points. It starts the
@@ -44,15 +46,15 @@ export async function sendPacket(
   engine: CommandRunner,
   packet: { readonly probe: TraceProbe; readonly nextMac: string; readonly from: FoundNode },
   capturePoints: readonly PacketCapturePoint[],
-  cancel: AbortSignal,
+  cancelSignal: AbortSignal,
 ): Promise<PacketArrival> {
-  const { probe, nextMac, from } = packet;
+  const { probe, nextMac, from: sender } = packet;
   const markerBytes = randomBytes(4);
   const frame = buildFrame(probe, nextMac, [...markerBytes]);
   const marker = { bytes: markerBytes, offset: frame.lastIndexOf(markerBytes) };
-  const timeoutMs = commandTimeoutMs * (from.timeoutFactor ?? 1);
+  const timeoutMs = commandTimeoutMs * (sender.timeoutFactor ?? 1);
   const stopCaptures = new AbortController();
-  const signal = AbortSignal.any([cancel, stopCaptures.signal]);
+  const signal = AbortSignal.any([cancelSignal, stopCaptures.signal]);
   try {
     const captureAttempts = await Promise.all(
       capturePoints.map((point) => startCapture(engine, point, marker, timeoutMs, signal)),
@@ -60,17 +62,21 @@ export async function sendPacket(
     const captures = captureAttempts.filter((capture) => capture !== null);
     if (captures.length === 0) return 'no-post';
     const command = buildSendFrameArgv({ port: probe.from.port.name }, frame, sendCount);
-    const outcome = engine
-      .exec(from.id, command, { timeout: timeoutMs, signal })
+    const resultAfterSending = engine
+      .exec(sender.id, command, { timeout: timeoutMs, signal })
       .then(async (result): Promise<PacketArrival> => {
         if (result.exitCode === frameExitCodes.noInterface) return 'no-sender';
-        if (result.exitCode !== 0) throw createCommandError(`${from.node} could not send the packet.`, result.stderr);
+        if (result.exitCode !== 0) throw createCommandError(`${sender.node} could not send the packet.`, result.stderr);
         for (const capture of captures) capture.stopWaiting();
         const arrivals = await Promise.all(captures.map(({ arrival }) => arrival));
         return arrivals.find((one) => one !== null) ?? 'lost';
       });
-    // The first arrival ends the wait at once. A capture point without an arrival defers to the overall outcome.
-    return await Promise.race([outcome, ...captures.map(async ({ arrival }) => (await arrival) ?? outcome)]);
+    // The first arrival ends the wait at once. A capture that ends without an arrival must not, so it waits for the
+    // result of sending.
+    return await Promise.race([
+      resultAfterSending,
+      ...captures.map(async ({ arrival }) => (await arrival) ?? resultAfterSending),
+    ]);
   } finally {
     stopCaptures.abort();
   }
@@ -98,10 +104,10 @@ async function startCapture(
   let stderr = '';
   command.onError((bytes) => (stderr += Buffer.from(bytes).toString()));
   const ready = new Promise<'ready'>((resolve) => command.onData(() => resolve('ready')));
-  // Resolves to the exit code if it is an expected one. The timeout is doubled, because it covers both the start and
-  // the exit.
+  // Resolves to the exit code if it is an expected one, and rejects otherwise. The timeout is doubled, because it
+  // covers both the start and the exit.
   const exited = new Promise<number>((resolve, reject) => {
-    const stop = (error: LabError) => {
+    const abandon = (error: LabError) => {
       command.endInput();
       reject(error);
     };
@@ -109,8 +115,8 @@ async function startCapture(
       'command/timeout',
       `${node.node} did not say within ${(2 * timeoutMs) / 1000} s whether the packet arrived.`,
     );
-    const timer = setTimeout(() => stop(timeoutError), 2 * timeoutMs).unref();
-    const cancel = () => stop(new LabError('cancelled', 'Cancelled.'));
+    const timer = setTimeout(() => abandon(timeoutError), 2 * timeoutMs).unref();
+    const cancel = () => abandon(new LabError('cancelled', 'Cancelled.'));
     if (signal.aborted) cancel();
     signal.addEventListener('abort', cancel, { once: true });
     command.onEnd((code) => {
@@ -138,20 +144,20 @@ function buildFrame(packet: PacketHeaders, nextMac: string, marker: readonly num
   const isV6 = isIpv6(packet.source);
   const addresses = [...getAddressBytes(packet.source), ...getAddressBytes(packet.destination)];
   const ports = [...toBigEndian16(packet.sourcePort), ...toBigEndian16(packet.port ?? 0)];
-  // Per protocol: the IP protocol number, the transport header with its data, and the offset of its checksum.
-  // ICMP: type (echo request), code, checksum, identifier, sequence number 1, data.
-  // TCP: ports, sequence number, acknowledgement, header length, SYN flag, window, checksum, urgent pointer.
-  // UDP: ports, length, checksum, data.
-  const [protocolNumber, body, checksumOffset] = (
-    {
-      icmp: [isV6 ? 58 : 1, [isV6 ? 128 : 8, 0, 0, 0, ...toBigEndian16(packet.sourcePort), 0, 1, ...marker], 2],
-      tcp: [6, [...ports, ...marker, 0, 0, 0, 0, 0x50, 0x02, 0xfa, 0xf0, 0, 0, 0, 0], 16],
-      udp: [17, [...ports, ...toBigEndian16(8 + marker.length), 0, 0, ...marker], 6],
-    } as const
-  )[packet.protocol];
+  // Type (echo request), code, checksum, identifier, sequence number 1, data.
+  const icmpBody = [isV6 ? 128 : 8, 0, 0, 0, ...toBigEndian16(packet.sourcePort), 0, 1, ...marker];
+  // Ports, sequence number, acknowledgement, header length, SYN flag, window, checksum, urgent pointer.
+  const tcpBody = [...ports, ...marker, 0, 0, 0, 0, 0x50, 0x02, 0xfa, 0xf0, 0, 0, 0, 0];
+  // Ports, length, checksum, data.
+  const udpBody = [...ports, ...toBigEndian16(8 + marker.length), 0, 0, ...marker];
+  const { protocolNumber, body, checksumOffset } = {
+    icmp: { protocolNumber: isV6 ? 58 : 1, body: icmpBody, checksumOffset: 2 },
+    tcp: { protocolNumber: 6, body: tcpBody, checksumOffset: 16 },
+    udp: { protocolNumber: 17, body: udpBody, checksumOffset: 6 },
+  }[packet.protocol];
   const isIcmpV4 = protocolNumber === 1;
   const pseudoHeader = isIcmpV4 ? [] : [...addresses, 0, protocolNumber, ...toBigEndian16(body.length)];
-  const transport = body.toSpliced(checksumOffset, 2, ...checksum([...pseudoHeader, ...body]));
+  const transport = body.toSpliced(checksumOffset, 2, ...computeChecksum([...pseudoHeader, ...body]));
   // Version and header length, total length, "don't fragment", TTL 64, protocol, and the checksum at offset 10.
   const ipv4Header = [
     0x45,
@@ -170,14 +176,14 @@ function buildFrame(packet: PacketHeaders, nextMac: string, marker: readonly num
   // The EtherType, followed by the IP header.
   const header = isV6
     ? [0x86, 0xdd, 0x60, 0, 0, 0, ...toBigEndian16(body.length), protocolNumber, 64, ...addresses]
-    : [0x08, 0x00, ...ipv4Header.toSpliced(10, 2, ...checksum(ipv4Header))];
-  return Buffer.from([...macBytes(nextMac), ...macBytes(packet.sourceMac), ...header, ...transport]);
+    : [0x08, 0x00, ...ipv4Header.toSpliced(10, 2, ...computeChecksum(ipv4Header))];
+  return Buffer.from([...getMacBytes(nextMac), ...getMacBytes(packet.sourceMac), ...header, ...transport]);
 }
 
 /**
  * Computes the Internet checksum (RFC 1071) of an even number of bytes. It is never zero, which means "none" in UDP.
  */
-function checksum(bytes: readonly number[]): number[] {
+function computeChecksum(bytes: readonly number[]): number[] {
   const sum = bytes.reduce((total, byte, index) => total + (index % 2 === 0 ? byte << 8 : byte), 0);
   return toBigEndian16(0xffff - (sum % 0xffff));
 }

@@ -66,13 +66,8 @@ export const promoteAction = nodeAction({
 });
 
 /**
- * Plans a promotion: compares the replicas, fences the old primaries, promotes the candidate (`node`), and lets the
- * other servers follow it. The other nodes fall into these groups, which can overlap:
- * - `oldPrimaries` and `standbys` respond. Those that can reach the candidate are also `futureFollowers`.
- * - `unresponsive` nodes run, but their server does not respond.
- * - `partitionedNodes` are beyond a partition, and are not changed. The `partitionedStandbys` among them are compared
- *   with the candidate.
- * - `demotedPrimaries` lose their role, even if they are down.
+ * Plans a promotion: compares the replicas, fences the old primaries, promotes the candidate, and lets the other
+ * servers follow it. {@link PromotionParticipants} describes the groups into which the other nodes fall.
  */
 function planPromotion(actionRequest: NodeActionRequest): readonly Step[] {
   const promotion = classifyParticipants(actionRequest);
@@ -87,26 +82,22 @@ function planPromotion(actionRequest: NodeActionRequest): readonly Step[] {
     demotedPrimaries,
     database,
   } = promotion;
-  const host = getPostgresHost(actionRequest, node);
+  const candidateHost = getPostgresHost(actionRequest, node);
   const primariesToRewind = oldPrimaries.filter((one) => futureFollowers.includes(one));
   // Do not wait for standbys whose replay is paused, because they only connect to the new primary once it is resumed.
   const replayPausedFollowers = futureFollowers.filter((one) => findReplica(database, one)?.sync?.paused === true);
   const awaitedFollowers = futureFollowers.filter((one) => !replayPausedFollowers.includes(one));
+  const partitionedPrimaries = getQuorum(database).leaders.filter((one) => partitionedNodes.includes(one));
   const hasNothingToCompare =
     demotedPrimaries.length + standbys.length + unresponsive.length + partitionedStandbys.length === 0;
   return [
-    ...unreachableNodesSteps(
-      node,
-      partitionedNodes,
-      getQuorum(database).leaders.filter((one) => partitionedNodes.includes(one)),
-    ),
+    ...unreachableNodesSteps(node, partitionedNodes, partitionedPrimaries),
     ...(hasNothingToCompare ? [] : [checkCandidateStep(promotion)]),
     ...fenceSteps(promotion),
     commandsStep('promote', `Promote ${node}`, [[promoteServer(node)]], {
       timeout: 70_000,
-      // The rollback's restart ends a promotion that is still in progress. After that, `standby.signal` shows for
-      // certain which role the server has. If the file still exists, the promotion had no effect. Otherwise there is no
-      // rollback, and the run must finish.
+      // The rollback restarts the server, which ends a promotion that is still in progress. If `standby.signal` still
+      // exists after that, the promotion had no effect. Otherwise it cannot be rolled back, and the run must finish.
       undo: [restartServer(node)],
       undoAtOnce: true,
       noWayBack: {
@@ -116,8 +107,8 @@ function planPromotion(actionRequest: NodeActionRequest): readonly Step[] {
     }),
     ...withoutEmptySteps(
       commandsStep('follow', `Let ${formatList([...standbys, ...primariesToRewind].toSorted())} follow ${node}`, [
-        ...standbys.map((one) => [followPrimaryCommand(one, host)]),
-        ...primariesToRewind.map((one) => [rewindCommand(one, host), startServer(one)]),
+        ...standbys.map((one) => [followPrimaryCommand(one, candidateHost)]),
+        ...primariesToRewind.map((one) => [rewindCommand(one, candidateHost), startServer(one)]),
       ]),
     ),
     ...(futureFollowers.length === 0 ? [] : [unblockFollowersStep(promotion)]),
@@ -131,7 +122,7 @@ function planPromotion(actionRequest: NodeActionRequest): readonly Step[] {
       unmet: (view) => findUnmetCondition(view, node, awaitedFollowers),
       describeResult: (view) =>
         [
-          describeResult(view, node, partitionedNodes),
+          describePromotionResult(view, node, partitionedNodes),
           ...replayPausedFollowers.map((one) => `${one} follows when its replay is resumed.`),
         ].join(' '),
       script: [replicationStatusCommand(node)],
@@ -141,7 +132,7 @@ function planPromotion(actionRequest: NodeActionRequest): readonly Step[] {
 
 /**
  * Returns the steps that fence the old primaries, so that no other server accepts writes, now or when it resumes. A
- * responding primary is stopped, a `hung` server is killed, and the whole node of a `paused` one is killed.
+ * responding primary is stopped, and a hung one is killed. If a primary's node is paused, that whole node is killed.
  */
 function fenceSteps(promotion: PromotionParticipants): readonly Step[] {
   const { oldPrimaries, hungPrimaries, pausedPrimaries } = promotion;
@@ -152,6 +143,7 @@ function fenceSteps(promotion: PromotionParticipants): readonly Step[] {
     {
       undo: hungPrimaries.map(restartServer),
       undoAtOnce: true,
+      // Report every failure of the rollback to the user.
       nothingToUndo: () => false,
     },
   );
@@ -165,7 +157,7 @@ function fenceSteps(promotion: PromotionParticipants): readonly Step[] {
   return [
     ...withoutEmptySteps(
       stopServersStep(`Stop the primary on ${formatList(oldPrimaries)}`, oldPrimaries, (one) =>
-        dropUnresponsiveStandbys(promotion, one),
+        dropUnresponsiveStandbysCommands(promotion, one),
       ),
       killHungServersStep,
     ),
@@ -173,6 +165,11 @@ function fenceSteps(promotion: PromotionParticipants): readonly Step[] {
     ...(pausedPrimaries.length === 0 ? [] : [killPausedNodesStep]),
   ];
 }
+
+const hasData = ({ kind }: Replica) => kind !== 'none';
+const isNodeDown = ({ kind }: Replica) => kind === 'gone';
+const isNodePaused = ({ kind }: Replica) => kind === 'frozen';
+const isServerHung = ({ kind }: Replica) => kind === 'unknown';
 
 /**
  * Classifies the other nodes for the promotion of `node`.
@@ -188,17 +185,15 @@ function classifyParticipants(actionRequest: NodeActionRequest): PromotionPartic
       fix: 'If another node does not follow it, make that node a standby.',
     });
   assertStandbyNotBlocked(candidate);
-  // With the setting `others` off, the promotion ignores all other nodes. Of a replica's kinds, `none` means that the
-  // node has no data, `gone` that it is not running, `frozen` that it is paused, and `unknown` that its server hangs.
-  const otherReplicas =
-    actionRequest.settings['others'] === true ? database.replicas.filter((one) => one.node !== node) : [];
+  const includesOtherNodes = actionRequest.settings['others'] === true;
+  const otherReplicas = includesOtherNodes ? database.replicas.filter((one) => one.node !== node) : [];
   if (otherReplicas.length > 0) refuseIsolatedCandidate(actionRequest.request.name, database, node);
   const beyondPartition = listNodesBeyondCut(actionRequest.view, node);
-  const sameSide = otherReplicas.filter((one) => !beyondPartition.includes(one.node));
+  const replicasOnSameSide = otherReplicas.filter((one) => !beyondPartition.includes(one.node));
   const partitioned = otherReplicas.filter(
-    (one) => beyondPartition.includes(one.node) && one.kind !== 'none' && one.kind !== 'gone',
+    (one) => beyondPartition.includes(one.node) && hasData(one) && !isNodeDown(one),
   );
-  const responding = sameSide.filter((one) => respondsWithRole(database, one.node));
+  const responding = replicasOnSameSide.filter((one) => respondsWithRole(database, one.node));
   const connected = responding.filter(({ cut }) => cut !== true);
   if (candidate?.cut === true && connected.length > 0)
     throw new LabError('input/invalid', `${node} is disconnected, so neither clients nor standbys would reach it.`, {
@@ -207,13 +202,13 @@ function classifyParticipants(actionRequest: NodeActionRequest): PromotionPartic
     });
   const isRunning = (name: string) =>
     actionRequest.found.nodes.some((one) => one.node === name && one.state === 'running');
-  const toNodeNames = (replicas: typeof sameSide) => replicas.map((one) => one.node);
+  const toNodeNames = (replicas: typeof replicasOnSameSide) => replicas.map((one) => one.node);
   const oldPrimaries = toNodeNames(responding.filter(({ leads }) => leads === true));
-  const unresponsive = sameSide.filter(
-    (one) => !responding.includes(one) && one.kind !== 'none' && isRunning(one.node),
+  const unresponsive = replicasOnSameSide.filter(
+    (one) => !responding.includes(one) && hasData(one) && isRunning(one.node),
   );
-  // The role (`leads`) of a node that was paused before the initial poll is unknown. Such a node counts as the primary
-  // if no primary responds and a standby replicates from it (`sync.node`).
+  // The role of a node that was paused before the initial poll is unknown. Such a node counts as the primary if no
+  // primary responds and a standby replicates from it.
   const isPrimary = ({ node: name, leads }: Replica) =>
     leads ?? (oldPrimaries.length === 0 && database.replicas.some(({ sync }) => sync?.node === name));
   return {
@@ -231,14 +226,14 @@ function classifyParticipants(actionRequest: NodeActionRequest): PromotionPartic
       ),
     ),
     unresponsive: toNodeNames(unresponsive),
-    hungPrimaries: toNodeNames(unresponsive.filter((one) => one.kind === 'unknown' && isPrimary(one))),
-    pausedPrimaries: toNodeNames(sameSide.filter((one) => one.kind === 'frozen' && isPrimary(one))),
+    hungPrimaries: toNodeNames(unresponsive.filter((one) => isServerHung(one) && isPrimary(one))),
+    pausedPrimaries: toNodeNames(replicasOnSameSide.filter((one) => isNodePaused(one) && isPrimary(one))),
     demotedPrimaries: toNodeNames(
-      sameSide.filter((one) => {
+      replicasOnSameSide.filter((one) => {
         if (responding.includes(one)) return one.leads === true;
-        // A stopped primary is demoted only if no other primary responds. Otherwise it keeps its tables until the
-        // action `rejoin` compares its data.
-        const isStopped = one.kind === 'gone' || one.kind === 'stopped';
+        // A stopped primary is demoted only if no other primary responds. Otherwise its data stays as it is, until the
+        // action `rejoin` compares it.
+        const isStopped = isNodeDown(one) || one.kind === 'stopped';
         return isStopped ? oldPrimaries.length === 0 && wasPrimary(database, one) : isPrimary(one);
       }),
     ),
@@ -249,15 +244,15 @@ function classifyParticipants(actionRequest: NodeActionRequest): PromotionPartic
  * Returns the command that terminates a primary's connections to the standbys that cannot confirm its writes. Otherwise
  * the primary's shutdown would wait a minute for each of them (`wal_sender_timeout`).
  */
-function dropUnresponsiveStandbys({ actionRequest, database }: PromotionParticipants, primary: string) {
+function dropUnresponsiveStandbysCommands({ actionRequest, database }: PromotionParticipants, primary: string) {
   const isPrimaryCut = findReplica(database, primary)?.cut === true;
   const cannotConfirm = (standby: Replica) =>
     isPrimaryCut || !standby.answers || standby.cut || standby.impaired || isCutFrom(standby, primary);
-  const hosts = database.replicas
+  const quotedHosts = database.replicas
     .filter((replica) => replica.node !== primary && cannotConfirm(replica))
     .map(({ node }) => `'${getPostgresHost(actionRequest, node)}'`);
-  const statement = `SELECT pg_terminate_backend(pid) FROM pg_stat_replication WHERE client_addr IN (${hosts.join(', ')})`;
-  return hosts.length === 0 ? [] : [psqlCommand(primary, statement)];
+  const statement = `SELECT pg_terminate_backend(pid) FROM pg_stat_replication WHERE client_addr IN (${quotedHosts.join(', ')})`;
+  return quotedHosts.length === 0 ? [] : [psqlCommand(primary, statement)];
 }
 
 /**
@@ -268,8 +263,8 @@ function findUnmetCondition({ databases }: LabView, node: string, followers: rea
   const database = databases.find(({ protocol }) => protocol === 'postgres-stream');
   if (database === undefined || !getQuorum(database).leaders.includes(node)) return `${node} is still a standby`;
   for (const follower of followers) {
-    const missing = missingStandby(database, follower);
-    if (missing !== null) return `${follower}: ${missing}`;
+    const unmet = missingStandby(database, follower);
+    if (unmet !== null) return `${follower}: ${unmet}`;
   }
   return null;
 }
@@ -278,7 +273,7 @@ function findUnmetCondition({ databases }: LabView, node: string, followers: rea
  * Describes the result of the promotion, with a warning about a split brain, or about unresponsive servers, which come
  * back in their old role.
  */
-function describeResult({ name, databases }: LabView, node: string, partitioned: readonly string[]): string {
+function describePromotionResult({ name, databases }: LabView, node: string, partitioned: readonly string[]): string {
   const database = databases.find(({ protocol }) => protocol === 'postgres-stream');
   const timeline = database === undefined ? null : (findReplica(database, node)?.term ?? null);
   const summary = `${node} is the primary${timeline === null ? '' : ` on timeline ${timeline}`}.`;

@@ -27,18 +27,18 @@ export interface RefusalContext {
  */
 export function adviseOnClientError({ node, address, quote, error }: ClientFailure, context: RefusalContext): Advice {
   const { clients, report, primary } = context;
+  // The clients' role and their database have the same name.
   const { name, passwordFile, recreateAdvice = { fix: `The role or the database ${name} does not exist.` } } = clients;
-  // Returns an `advice` function that suggests running this statement on the primary. `lead` introduces the command.
-  const adviseSql = (lead: string, statement: string) => () =>
-    adviseShellCommand(lead, primary, formatPsqlCommand(statement));
+  const adviseSql = (introduction: string, statement: string) =>
+    adviseShellCommand(introduction, primary, formatPsqlCommand(statement));
   const knownCauses: readonly KnownCause[] = [
-    { pattern: noSpaceError, advice: ({ input }) => ({ fix: adviseOnNoSpaceError(node, input) }) },
-    { pattern: /in a read-only transaction/, advice: () => readOnlyAdvice(context) },
+    { pattern: noSpaceError, advice: ({ input: errorText }) => ({ fix: adviseOnNoSpaceError(node, errorText) }) },
+    { pattern: /in a read-only transaction/, advice: () => adviseOnReadOnlyError(context) },
     {
       pattern: /pg_hba\.conf/,
       advice: () => adviseShellCommand(`Allow ${name} in pg_hba.conf`, node, formatAllowRole(name, name)),
     },
-    { pattern: /^password authentication failed/, advice: () => passwordAdvice(context) },
+    { pattern: /^password authentication failed/, advice: () => adviseOnPasswordError(context) },
     {
       reason: 'no-password',
       advice: () => ({ fix: `Put the password of ${name} into ${passwordFile} on ${quote.node}.` }),
@@ -47,14 +47,17 @@ export function adviseOnClientError({ node, address, quote, error }: ClientFailu
       reason: 'open-password-file',
       advice: () => adviseShellCommand('libpq ignores such a file', quote.node, `chmod 600 ${passwordFile}`),
     },
-    { pattern: /is not permitted to log in/, advice: adviseSql('Let the role log in', `ALTER ROLE ${name} LOGIN`) },
+    {
+      pattern: /is not permitted to log in/,
+      advice: () => adviseSql('Let the role log in', `ALTER ROLE ${name} LOGIN`),
+    },
     {
       pattern: /^too many connections for (role|database)/,
       advice: ([, kind = '']) =>
         adviseSql(
           `End some sessions, or lift the limit of the ${kind}`,
           `ALTER ${kind.toUpperCase()} ${name} CONNECTION LIMIT -1`,
-        )(),
+        ),
     },
     {
       pattern: /^remaining connection slots are reserved|too many clients already/,
@@ -65,11 +68,11 @@ export function adviseOnClientError({ node, address, quote, error }: ClientFailu
     { pattern: /^(?:database|role) "\w+" does not exist/, advice: () => recreateAdvice },
     {
       pattern: /is not currently accepting connections/,
-      advice: adviseSql('Open the database', `ALTER DATABASE ${name} ALLOW_CONNECTIONS true`),
+      advice: () => adviseSql('Open the database', `ALTER DATABASE ${name} ALLOW_CONNECTIONS true`),
     },
     {
       pattern: /^permission denied for database/,
-      advice: adviseSql('Let the role connect', `GRANT CONNECT ON DATABASE ${name} TO ${name}`),
+      advice: () => adviseSql('Let the role connect', `GRANT CONNECT ON DATABASE ${name} TO ${name}`),
     },
     {
       pattern: /^permission denied for (schema|table) ([a-z_]\w*)$/,
@@ -90,43 +93,50 @@ export function adviseOnClientError({ node, address, quote, error }: ClientFailu
  * Returns the advice for a server that listens on another port or address than clients use. Returns null if it listens
  * there, so that something else refuses the connections.
  */
-export function listenAdvice(node: string, host: string, { listen, port }: ServerReport): Advice | null {
+export function listenAdvice(
+  node: string,
+  host: string,
+  { listen: listenAddresses, port }: ServerReport,
+): Advice | null {
   if (port !== 5432)
     return adviseShellCommand(
       `The server listens on port ${port}`,
       node,
       `PGPORT=${port} ${formatSetAndRestart(['port', 5432])}`,
     );
-  const addresses = listen.split(',').map((one) => one.trim());
+  const addresses = listenAddresses.split(',').map((one) => one.trim());
   if (['*', '0.0.0.0', host, node].some((one) => addresses.includes(one))) return null;
-  return adviseShellCommand(`listen_addresses is '${listen}'`, node, formatSetAndRestart(['listen_addresses', "'*'"]));
+  return adviseShellCommand(
+    `listen_addresses is '${listenAddresses}'`,
+    node,
+    formatSetAndRestart(['listen_addresses', "'*'"]),
+  );
 }
 
 /**
  * Finds the level at which `default_transaction_read_only` is on (server, database or role), and advises how to turn it
  * off there.
  */
-function readOnlyAdvice({ clients: { name }, report, primary }: RefusalContext): Advice {
+function adviseOnReadOnlyError({ clients: { name }, report, primary }: RefusalContext): Advice {
   const setting = 'default_transaction_read_only';
   const override = findClientSetting(report, setting);
   if (override === undefined)
     return report.readOnly
       ? adviseShellCommand(`${setting} is on`, primary, formatSetAndReload(setting, 'off'))
       : unknownCause();
-  // An override applies to the role, the database, both, or neither (all roles). `target` is that level in an ALTER
-  // statement, and `scope` is the same level in words.
-  const roleTarget = override.forRole
+  // An override applies to the role, the database, both, or neither (all roles).
+  const roleAlterTarget = override.forRole
     ? `ROLE ${name}${override.forDatabase ? ` IN DATABASE ${name}` : ''}`
     : 'ROLE ALL';
-  const target = override.forDatabase && !override.forRole ? `DATABASE ${name}` : roleTarget;
-  const scopeWithoutRole = override.forDatabase ? `the database ${name}` : 'all roles';
-  const scope = override.forRole ? `the role ${name}` : scopeWithoutRole;
+  const alterTarget = override.forDatabase && !override.forRole ? `DATABASE ${name}` : roleAlterTarget;
+  const wordsWithoutRole = override.forDatabase ? `the database ${name}` : 'all roles';
+  const scopeInWords = override.forRole ? `the role ${name}` : wordsWithoutRole;
   // The superuser's own session can be read-only too, so it must first turn the setting off for itself.
-  const preamble = report.readOnly || target === 'ROLE ALL' ? [`SET ${setting} = off`] : [];
+  const preamble = report.readOnly || alterTarget === 'ROLE ALL' ? [`SET ${setting} = off`] : [];
   return adviseShellCommand(
-    `${setting} is on for ${scope}`,
+    `${setting} is on for ${scopeInWords}`,
     primary,
-    formatPsqlCommand(...preamble, `ALTER ${target} RESET ${setting}`),
+    formatPsqlCommand(...preamble, `ALTER ${alterTarget} RESET ${setting}`),
   );
 }
 
@@ -134,7 +144,7 @@ function readOnlyAdvice({ clients: { name }, report, primary }: RefusalContext):
  * Finds out why authentication failed. The server gives a client the same error for a wrong password, an expired one,
  * and a role that does not exist.
  */
-function passwordAdvice({ clients, report, primary }: RefusalContext): Advice {
+function adviseOnPasswordError({ clients, report, primary }: RefusalContext): Advice {
   const { name, passwordFile, printPassword, recreateAdvice } = clients;
   if (!report.client.exists) return recreateAdvice ?? { fix: `The role ${name} does not exist.` };
   if (report.expired.includes(name))

@@ -8,23 +8,22 @@ import { hasExpectedWarning, formatWarningLines } from '../../scripted/judge-war
 
 /**
  * Checks that a fresh `quorate inspect` shows a staged trouble too. Unlike the test's own observers, that command has
- * not seen the trouble begin. `trouble.says.about` names the roles that the expected warning is about, and
- * `roleAssignment` maps roles to nodes.
+ * not seen the trouble begin.
  */
 export async function judgeInitialPoll(
   { onJudgedMoment }: CaseContext,
   { trouble, roleAssignment, client }: TroubleInLab,
 ): Promise<CaseCheck> {
   const { lab } = client;
-  const affectedNodes = trouble.says?.about === undefined ? [] : roleAssignment.nodes(trouble.says.about);
+  const rolesInExpectedWarning = trouble.says?.about;
+  const affectedNodes = rolesInExpectedWarning === undefined ? [] : roleAssignment.nodes(rolesInExpectedWarning);
   const viewBeforePoll = lab.view;
   const freshView = await lab.client.call('lab.inspect', { lab: lab.name, usage: false, afresh: true }, lab.signal);
   onJudgedMoment({ is: 'initial poll', view: freshView });
-  // The lab may have changed during the poll, so the fresh view only fails if it falls short of both the earlier and
-  // the current view.
-  const failure =
-    describeMissedTrouble(freshView, viewBeforePoll, affectedNodes) &&
-    describeMissedTrouble(freshView, lab.view, affectedNodes);
+  // The lab may have changed during the poll, so the check only fails if the fresh view understates the trouble
+  // compared with both the earlier and the current view.
+  const understatesEarlierView = describeMissedTrouble(freshView, viewBeforePoll, affectedNodes) !== null;
+  const failure = understatesEarlierView ? describeMissedTrouble(freshView, lab.view, affectedNodes) : null;
   const { text, detail } = computeVerdict(freshView, freshView.at);
   const details = [
     ...formatShownState(client),
@@ -48,14 +47,14 @@ export function describeMissedTrouble(
     computeVerdict(freshView, freshView.at),
     computeVerdict(watchedView, watchedView.at),
   ];
-  // The mark `danger` is a red headline, and `run` is one that shows work in progress.
   const hidesOutage = watchedHeadline.mark === 'danger' && freshHeadline.mark !== 'danger';
-  const promisesMore = freshHeadline.margin > watchedHeadline.margin;
+  const overstatesMargin = freshHeadline.margin > watchedHeadline.margin;
   const wronglyShowsProgress = freshHeadline.mark === 'run' && watchedHeadline.mark !== 'run';
-  if (promisesMore || hidesOutage || wronglyShowsProgress) return `it says "${freshHeadline.text}"`;
+  if (overstatesMargin || hidesOutage || wronglyShowsProgress) return `it says "${freshHeadline.text}"`;
   if (freshHeadline.healthy && !watchedHeadline.healthy) return 'it calls the lab healthy';
+  const hasAnyWarning = (view: LabView, node: string) => hasExpectedWarning(view, {}, [node]);
   const nodesWithoutWarning = affectedNodes.filter(
-    (node) => hasExpectedWarning(watchedView, {}, [node]) && !hasExpectedWarning(freshView, {}, [node]),
+    (node) => hasAnyWarning(watchedView, node) && !hasAnyWarning(freshView, node),
   );
   return nodesWithoutWarning.length === 0 ? null : `no warning names ${formatList(nodesWithoutWarning)}`;
 }

@@ -13,7 +13,7 @@ import { splitShellArguments } from './shell-text.ts';
 import { parseDiskFault, type DiskFlags } from '../../../../core/requests/disk-fault.ts';
 
 /** The subcommands of `quorate` that a walkthrough can use. */
-const verbs = [
+const availableVerbs = [
   ...nodeActions,
   'restore',
   'member',
@@ -29,7 +29,8 @@ const verbs = [
 ] as const;
 
 /**
- * A lab action as a walkthrough writes it. The input of a `deploy` is validated later, because that needs the recipes.
+ * A *lab action* is a Quorate command that a walkthrough runs. This is one as parsed: the input of a `deploy` is
+ * validated later, because that needs the recipes.
  */
 export type ParsedLabAction =
   | Exclude<LabAction, { readonly verb: 'deploy' }>
@@ -50,25 +51,25 @@ export function parseQuorateAction(line: string): ParsedLabAction | string {
   if (typeof argv === 'string') return argv;
   const [program, verb = '', ...rest] = argv;
   if (program !== 'quorate') return 'Commands for `quorate` begin with `quorate`.';
-  if (!verbs.some((known) => known === verb)) {
-    const suggestion = verb === '' ? null : didYouMean(verb, verbs);
+  if (!availableVerbs.some((known) => known === verb)) {
+    const suggestion = verb === '' ? null : didYouMean(verb, availableVerbs);
     return suggestion === null
-      ? `"${verb}" is not available in walkthroughs. Available: ${verbs.join(', ')}.`
+      ? `"${verb}" is not available in walkthroughs. Available: ${availableVerbs.join(', ')}.`
       : `There is no command "${verb}". Did you mean "${suggestion}"?`;
   }
-  if (verb === 'deploy') return catchErrors(() => parseDeploy(rest));
+  if (verb === 'deploy') return catchErrorsAsMessages(() => parseDeploy(rest));
   // Only `member` has a subcommand, e.g. `add`.
   const subcommand = verb === 'member' ? (rest[0] ?? '') : '';
   const labAndArgs = verb === 'member' ? rest.slice(1) : rest;
   if (labAndArgs[0] !== labPlaceholder)
     return `The lab must be written as \`${labPlaceholder}\`, e.g. \`quorate kill ${labPlaceholder} node-1\`.`;
-  return catchErrors(() => parseArguments(verb, subcommand, labAndArgs.slice(1)));
+  return catchErrorsAsMessages(() => parseArguments(verb, subcommand, labAndArgs.slice(1)));
 }
 
 /** Runs a parser, and turns the errors that it throws into messages. */
-function catchErrors(read: () => ParsedLabAction | string): ParsedLabAction | string {
+function catchErrorsAsMessages(parse: () => ParsedLabAction | string): ParsedLabAction | string {
   try {
-    return read();
+    return parse();
   } catch (error) {
     // `parseArgs` throws TypeErrors whose messages name the option.
     if (error instanceof TypeError) return `${error.message.split('. ')[0]}.`;
@@ -80,15 +81,18 @@ function catchErrors(read: () => ParsedLabAction | string): ParsedLabAction | st
 /** Parses the arguments that follow `$lab`. Like all parsers below, it returns the action, or an error message. */
 function parseArguments(verb: string, subcommand: string, args: string[]): ParsedLabAction | string {
   // `restore` is another name for `reconnect`.
-  const action = nodeActions.find((known) => known === (verb === 'restore' ? 'reconnect' : verb));
-  if (action !== undefined) {
-    const { values, positionals } = parseActionOptions(args, action === 'kill' ? { power: { type: 'boolean' } } : {});
+  const nodeAction = nodeActions.find((known) => known === (verb === 'restore' ? 'reconnect' : verb));
+  if (nodeAction !== undefined) {
+    const { values, positionals } = parseActionOptions(
+      args,
+      nodeAction === 'kill' ? { power: { type: 'boolean' } } : {},
+    );
     const [node = null, ...extraArgs] = positionals;
     if (extraArgs.length > 0) return describeSurplusArguments(extraArgs);
     // `kill --power` is a disk fault.
     return 'power' in values
       ? { verb: 'disk', node, fault: { is: 'power' }, force: false }
-      : { verb: 'node', action, node };
+      : { verb: 'node', action: nodeAction, node };
   }
   if (verb === 'member') return parseMember(subcommand, args);
   if (verb === 'disk') return parseDisk(args);
@@ -97,7 +101,7 @@ function parseArguments(verb: string, subcommand: string, args: string[]): Parse
   if (verb === 'partition') return parsePartitionAction(args);
   if (verb === 'heal') return args.length > 0 ? describeSurplusArguments(args) : { verb };
   if (verb === 'experiment') return parseExperimentArguments(args);
-  if (verb === 'do') return parseRecipeAction(args);
+  if (verb === 'do') return parseDo(args);
   return parseDrill(args);
 }
 
@@ -110,10 +114,10 @@ function parseDrill(args: string[]): ParsedLabAction | string {
     restore: { type: 'boolean' },
   });
   if (positionals.length > 0) {
-    const options = positionals.map(
+    const suggestedOptions = positionals.map(
       (word) => `--${drillFaults.some((fault) => fault === word) ? 'fault' : 'target'} ${word}`,
     );
-    return `${describeSurplusArguments(positionals)} Did you mean \`${options.join(' ')}\`?`;
+    return `${describeSurplusArguments(positionals)} Did you mean \`${suggestedOptions.join(' ')}}\`?`;
   }
   const { limit, ...drillOptions } = values;
   const parsed = v.safeParse(v.object(drillInput), {
@@ -122,11 +126,11 @@ function parseDrill(args: string[]): ParsedLabAction | string {
     ...(limit === undefined ? {} : { limit: parseOptionAmount('limit', String(limit), drillTimeoutSeconds) }),
   });
   if (parsed.success) return { verb: 'drill', asked: parsed.output };
-  const option = v.getDotPath(parsed.issues[0]) ?? '';
-  if (option === 'fault')
+  const invalidOption = v.getDotPath(parsed.issues[0]) ?? '';
+  if (invalidOption === 'fault')
     return `There is no fault "${String(drillOptions['fault'])}". Available: ${drillFaults.join(', ')}.`;
   // The only other way to fail the schema is a text that exceeds its maximum length.
-  return `\`--${option}\` is too long.`;
+  return `\`--${invalidOption}\` is too long.`;
 }
 
 /**
@@ -195,7 +199,7 @@ function parseMember(subcommand: string, args: string[]): ParsedLabAction | stri
 }
 
 /** Parses `quorate do`: the ID of a recipe's action, an optional node, and settings. */
-function parseRecipeAction(args: string[]): ParsedLabAction | string {
+function parseDo(args: string[]): ParsedLabAction | string {
   const { values, positionals } = parseActionOptions(args, {
     set: { type: 'string', multiple: true },
     yes: { type: 'boolean', short: 'y' },
@@ -207,9 +211,10 @@ function parseRecipeAction(args: string[]): ParsedLabAction | string {
 }
 
 /** Parses the values of `--set`, each `key=value`, into settings. */
-function parseSettings(set: unknown): Record<string, string> {
-  const pairs = ((set ?? []) as string[]).map((text) => {
+function parseSettings(setOptionValues: unknown): Record<string, string> {
+  const pairs = ((setOptionValues ?? []) as string[]).map((text) => {
     const equalsIndex = text.indexOf('=');
+    // `catchErrorsAsMessages` reports a TypeError like an error of `parseArgs`.
     if (equalsIndex < 1) throw new TypeError(`"${text}" is not a setting, which is written as \`--set key=value\``);
     return [text.slice(0, equalsIndex), text.slice(equalsIndex + 1)];
   });

@@ -8,8 +8,8 @@ import { forecastFailovers, type FailoverForecast } from './forecast.ts';
 import { writeCachedQueryResults, readCachedQueryResults } from './query-cache.ts';
 
 /**
- * The timing of failover simulations. A simulation costs a node 0.1 s of processor time, and a healthy lab of three
- * needs four.
+ * The timing of failover simulations. Each costs a node 0.1 s of processor time, and a forecast for a healthy lab of
+ * three nodes needs four simulations.
  */
 export const forecastTimingMs = {
   /**
@@ -17,17 +17,16 @@ export const forecastTimingMs = {
    * slowed down.
    */
   quiet: 1000,
-  /** The longest delay after the first of many changes. Then the cluster is simulated anyway. */
+  /** The longest delay after the first of many changes. Then the cluster is simulated even if it is still changing. */
   latest: 10_000,
   /** The delay before a failed simulation is retried. */
   retry: 5000,
-  /** The interval between two forecasts if a rule has dates. */
+  /** The interval between two forecasts if one of Pacemaker's rules depends on the date or time. */
   dated: 60_000,
-  /** The timeout of one command. */
   tool: 30_000,
 } as const;
 
-/** The state of a Pacemaker cluster as one node reports it. */
+/** The state of a Pacemaker cluster, as `crm_mon` reports it on one node. */
 export interface PacemakerClusterState {
   readonly node: string;
   readonly mon: CrmMon;
@@ -50,9 +49,9 @@ export class FailoverForecaster implements ObserverPart {
   /** The digest of the state that the last attempt was for. */
   #simulatedDigest: string | null = null;
   /** When the first change since the last attempt was seen, or null if there was none. */
-  #changedAt: number | null = null;
+  #firstChangeAt: number | null = null;
   #isSimulating = false;
-  #stopTimer: () => void = () => {};
+  #cancelTimer: () => void = () => {};
   readonly #closing = new AbortController();
 
   constructor(
@@ -60,6 +59,7 @@ export class FailoverForecaster implements ObserverPart {
     private readonly resource: string,
   ) {}
 
+  /** Whether the first attempt has finished, or there is nothing to simulate. */
   get settled(): boolean {
     return this.#currentState === null || this.#simulatedDigest !== null;
   }
@@ -74,44 +74,44 @@ export class FailoverForecaster implements ObserverPart {
    * @param state null if it is not known, or if the resource does not exist
    */
   setState(state: PacemakerClusterState | null): void {
-    const before = this.#currentState;
+    const previousState = this.#currentState;
     this.#currentState = state;
-    if (state?.mon.digest !== before?.mon.digest) this.#schedule();
+    if (state?.mon.digest !== previousState?.mon.digest) this.#schedule();
   }
 
   close(): void {
     this.#closing.abort();
-    this.#stopTimer();
+    this.#cancelTimer();
   }
 
   /** Restarts the timer for the next attempt. The first attempt starts at once. */
   #schedule(): void {
-    this.#stopTimer();
+    this.#cancelTimer();
     if (this.#isSimulating || this.#currentState === null) return;
     const now = this.lab.now();
-    this.#changedAt ??= now;
-    const remainingMs = this.#changedAt + forecastTimingMs.latest - now;
+    this.#firstChangeAt ??= now;
+    const remainingMs = this.#firstChangeAt + forecastTimingMs.latest - now;
     const isFirstSimulation = this.#simulatedDigest === null;
     this.#attemptAfter(isFirstSimulation ? 0 : Math.max(0, Math.min(forecastTimingMs.quiet, remainingMs)));
   }
 
-  #attemptAfter(ms: number): void {
-    if (!this.#closing.signal.aborted) this.#stopTimer = nodeTimers.after(ms, () => void this.#attempt());
+  #attemptAfter(delayMs: number): void {
+    if (!this.#closing.signal.aborted) this.#cancelTimer = nodeTimers.after(delayMs, () => void this.#runAttempt());
   }
 
   /** Simulates the current state, and records the forecast or the failure. */
-  async #attempt(): Promise<void> {
+  async #runAttempt(): Promise<void> {
     const state = this.#currentState;
     if (state === null) return;
     this.#isSimulating = true;
-    this.#changedAt = null;
+    this.#firstChangeAt = null;
     try {
       this.forecast = await this.#simulate(state);
       this.failure = null;
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
-      // The failure is only recorded if the state is unchanged. Otherwise the node may be gone, which the next attempt
-      // will show.
+      // Record the failure only if the state is unchanged and the node still runs. Otherwise the change may have caused
+      // it.
       const isStateUnchanged = this.#currentState?.mon.digest === state.mon.digest;
       if (isStateUnchanged && this.lab.nodes.getState(state.node) === 'running') {
         this.forecast = null;

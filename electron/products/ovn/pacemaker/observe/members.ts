@@ -10,31 +10,32 @@ import type { CrmMon } from './crm-mon.ts';
  * @param getAddress returns the address of a node's Corosync, or `''` if it is unknown
  */
 export function buildPacemakerMembers(
-  mon: CrmMon,
+  crmMon: CrmMon,
   observed: Observed,
   getAddress: (node: string) => string,
 ): readonly MemberView[] {
-  return mon.nodes
+  return crmMon.nodes
     .map((node) => ({
       ...observed,
       name: node.name,
       address: getAddress(node.name),
-      role: node.isDc || mon.dc === node.name ? 'DC' : 'member',
+      // The DC (designated controller) is the node that makes Pacemaker's decisions.
+      role: node.isDc || crmMon.dc === node.name ? 'DC' : 'member',
       status: node.status,
       facts: [
         ...Object.entries(node.attributes).map(([label, value]): EntityFact => ({ label, value })),
-        ...(formatFailCounts(mon, node.name) === ''
-          ? []
-          : [{ label: 'Fail count', value: formatFailCounts(mon, node.name) }]),
+        ...listFailCountFacts(crmMon, node.name),
       ],
     }))
     .toSorted((a, b) => compareNames(a.name, b.name));
 }
 
-/** Formats the fail counts of a node, e.g. `ovndb_servers: 2`. Returns an empty string if nothing has failed on it. */
-function formatFailCounts({ history }: CrmMon, node: string): string {
-  const nodeHistory = history.filter((one) => one.node === node && one.failCount > 0);
-  return nodeHistory
+/** Returns a fact with the fail counts of a node, e.g. `ovndb_servers: 2`, or no fact if nothing has failed on it. */
+function listFailCountFacts({ history }: CrmMon, node: string): readonly EntityFact[] {
+  const failedResources = history.filter((one) => one.node === node && one.failCount > 0);
+  if (failedResources.length === 0) return [];
+  const value = failedResources
     .map(({ resource, failCount, blocked }) => `${resource}: ${blocked ? 'blocked' : failCount}`)
     .join(', ');
+  return [{ label: 'Fail count', value }];
 }

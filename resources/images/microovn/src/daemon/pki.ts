@@ -5,8 +5,8 @@ import { replaceFilesInOrder } from './flat-yaml.ts';
 import { DaemonApiError } from './refusal.ts';
 import { getCertificateExpiry, matchesPrivateKey, isIssuedBy, issueCertificate, type KeyPair } from './x509.ts';
 
-const CA_DAYS = 3650;
-const SERVICE_DAYS = 730;
+const CA_VALIDITY_DAYS = 3650;
+const SERVICE_VALIDITY_DAYS = 730;
 const DAY_MS = 86_400_000;
 
 /** Creates a CA for the OVN certificates, valid for ten years like MicroOVN's. */
@@ -17,7 +17,7 @@ export function createCertificateAuthority(): KeyPair {
       ['OU', 'MicroOVN CA'],
       ['CN', 'MicroOVN CA'],
     ],
-    days: CA_DAYS,
+    days: CA_VALIDITY_DAYS,
     isCa: true,
   });
 }
@@ -31,8 +31,8 @@ export function listRequiredCertificates(services: readonly MicroOvnService[]): 
 }
 
 /**
- * The certificates of this member's OVN daemons, in the folder `data/pki`. An `authority` parameter is the CA that
- * signs them: its key pair, or only its certificate.
+ * The certificates of this member's OVN daemons, in the folder `data/pki`.
+ *
  * The daemons reload changed files automatically. Open vSwitch watches only the key, and reads the certificate when the
  * key has changed (lib/stream-ssl.c, stream_ssl_set_key_and_cert, OVS 3.5.0). So a certificate must be written before
  * its key, or the new pair would never be loaded.
@@ -69,7 +69,7 @@ export class Pki {
    * Writes new certificates and keys. Writes the CA certificate last, so that {@link trusts} only returns true
    * when everything is done.
    */
-  issue(names: readonly CertificateName[], authority: KeyPair): void {
+  issue(names: readonly CertificateName[], caKeyPair: KeyPair): void {
     mkdirSync(this.folder, { recursive: true, mode: 0o700 });
     for (const name of names) {
       const pair = issueCertificate({
@@ -78,15 +78,15 @@ export class Pki {
           ['OU', name],
           ['CN', this.member],
         ],
-        days: SERVICE_DAYS,
-        issuer: authority,
+        days: SERVICE_VALIDITY_DAYS,
+        issuer: caKeyPair,
       });
       replaceFilesInOrder([
         [this.certificatePath(name), pair.certificate],
         [this.keyPath(name), pair.key],
       ]);
     }
-    replaceFilesInOrder([[this.caPath, authority.certificate]]);
+    replaceFilesInOrder([[this.caPath, caKeyPair.certificate]]);
   }
 
   /**
@@ -94,27 +94,28 @@ export class Pki {
    * Valid pairs are left alone, because a daemon that reads a pair during its replacement could load a key and a
    * certificate that do not match.
    */
-  adopt(names: readonly CertificateName[], authority: KeyPair): void {
-    const outdatedNames = this.trusts(authority.certificate)
-      ? this.listStale(names, authority.certificate, /* days */ 0)
+  adopt(names: readonly CertificateName[], caKeyPair: KeyPair): void {
+    const outdatedNames = this.trusts(caKeyPair.certificate)
+      ? this.listStale(names, caKeyPair.certificate, /* marginDays */ 0)
       : names;
-    if (outdatedNames.length > 0) this.issue(outdatedNames, authority);
+    if (outdatedNames.length > 0) this.issue(outdatedNames, caKeyPair);
   }
 
-  /** The certificates that are missing, do not match their key, are from another CA, or expire within `days`. */
-  listStale(names: readonly CertificateName[], authority: string, days: number): readonly CertificateName[] {
+  /** The certificates that are missing, do not match their key, are from another CA, or expire within `marginDays`. */
+  listStale(names: readonly CertificateName[], caCertificate: string, marginDays: number): readonly CertificateName[] {
     return names.filter((name) => {
       if (!existsSync(this.certificatePath(name)) || !existsSync(this.keyPath(name))) return true;
       const certificate = readFileSync(this.certificatePath(name), 'utf8');
       const isConsistent =
-        isIssuedBy(certificate, authority) && matchesPrivateKey(certificate, readFileSync(this.keyPath(name), 'utf8'));
-      return !isConsistent || expiresWithinDays(certificate, days);
+        isIssuedBy(certificate, caCertificate) &&
+        matchesPrivateKey(certificate, readFileSync(this.keyPath(name), 'utf8'));
+      return !isConsistent || expiresWithinDays(certificate, marginDays);
     });
   }
 
   /** Whether `cacert.pem` contains this CA. */
-  trusts(authority: string): boolean {
-    return existsSync(this.caPath) && readFileSync(this.caPath, 'utf8') === authority;
+  trusts(caCertificate: string): boolean {
+    return existsSync(this.caPath) && readFileSync(this.caPath, 'utf8') === caCertificate;
   }
 
   remove(names: readonly CertificateName[]): void {
@@ -126,22 +127,21 @@ export class Pki {
 
   /**
    * Describes this member's certificates.
-   * @param enabled their names
    * @throws DaemonApiError 500 if the CA certificate is missing
    */
-  list(enabled: readonly CertificateName[], autoRenew: boolean): MemberCertificates {
+  list(enabledNames: readonly CertificateName[], autoRenew: boolean): MemberCertificates {
     if (!existsSync(this.caPath)) throw new DaemonApiError(500, `open ${this.caPath}: no such file or directory`);
-    const file = (path: string) => ({ path, present: existsSync(path) });
+    const describeFile = (path: string) => ({ path, present: existsSync(path) });
     const describeCertificate = (name: CertificateName) =>
-      enabled.includes(name)
+      enabledNames.includes(name)
         ? {
-            cert: file(this.certificatePath(name)),
-            key: file(this.keyPath(name)),
+            cert: describeFile(this.certificatePath(name)),
+            key: describeFile(this.keyPath(name)),
             expires: readExpiry(this.certificatePath(name)),
           }
         : null;
     return {
-      ca: { cert: file(this.caPath), autoRenew, expires: readExpiry(this.caPath) },
+      ca: { cert: describeFile(this.caPath), autoRenew, expires: readExpiry(this.caPath) },
       services: {
         ovnnb: describeCertificate('ovnnb'),
         ovnsb: describeCertificate('ovnsb'),
