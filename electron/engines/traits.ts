@@ -10,7 +10,7 @@ export interface EngineCommandLines {
   /** The commands that start, stop, cut etc. a node, with placeholders such as `{node}`. */
   readonly actions: NodeCommandTemplates;
   /** Returns a command that fails if the image is missing. */
-  findImage(tag: string, vm: true | undefined): string;
+  findImage(tag: string, isVm: true | undefined): string;
   createNetwork(network: NetworkSpec): string;
   /** Returns the commands that create a node without starting it and connect it to all its networks. */
   createNode(node: NodeSpec): readonly string[];

@@ -13,8 +13,8 @@ import { browserPackage, ensureOtherBrowser, usesBrowserPackage } from './test-b
 /** The project's top folder. */
 export const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 /**
- * The base image work that began while the app was being built (see `early-base.mjs`). @type {Promise<Buffer | null> |
- * null}
+ * The work on the base image that began while the app was being built (see `early-base.mjs`). @type {Promise<Buffer |
+ * null> | null}
  */
 let earlyBaseImage = null;
 
@@ -29,25 +29,30 @@ let earlyBaseImage = null;
  * @param {readonly string[]} [options.later] parts of the build that the caller builds itself
  * @throws SetupError with the fix
  */
-export async function setUp({ packages = [], engine = 'any', getsBase = false, later = [] } = {}) {
+export async function setUp({
+  packages = [],
+  engine = 'any',
+  getsBase: willSetUpBaseImage = false,
+  later: deferredBuildParts = [],
+} = {}) {
   checkNode();
   prepareEnvironment();
   say('Setting up');
   const cli = join(root, 'dist', 'cli.js');
-  // Where Debian's browser package is not used, as on Ubuntu, it is left out, and another browser is provided at the
-  // end.
+  // Some systems, such as Ubuntu, do not use Debian's browser package. They get another browser at the end.
   const needsOtherBrowser = packages.includes(browserPackage) && !usesBrowserPackage();
   const debianPackages = packages.filter((name) => !needsOtherBrowser || name !== browserPackage);
-  // `askToInstallDocker` returns a function that starts the installation, which then runs in the background.
-  const dockerInstallation = needsDocker() ? (await askToInstallDocker(debianPackages))() : null;
-  if (getsBase && dockerInstallation !== null) earlyBaseImage = dockerInstallation.then(beginBaseImage, () => null);
-  // This also prevents an unhandled rejection until the installation is awaited.
+  const startDockerInstallation = needsDocker() ? await askToInstallDocker(debianPackages) : null;
+  const dockerInstallation = startDockerInstallation === null ? null : startDockerInstallation();
+  if (willSetUpBaseImage && dockerInstallation !== null)
+    earlyBaseImage = dockerInstallation.then(beginBaseImage, () => null);
+  // Handles a rejection now, since the installation is only awaited later.
   const installationSettled = Promise.allSettled([dockerInstallation]);
   try {
     await runSetupStep('node modules', () => ensureModules(root));
     const { ensureBuild } = await import('./build.mjs');
-    // `undefined` selects the default wrapper, which prints nothing, because this step already prints the duration.
-    await runSetupStep('build', () => ensureBuild(undefined, later));
+    // This step already prints the duration, so the build needs no progress reporter (the first argument).
+    await runSetupStep('build', () => ensureBuild(undefined, deferredBuildParts));
   } catch (error) {
     // Wait for the Docker installation, since exiting now would interrupt dpkg.
     await installationSettled;
@@ -89,6 +94,6 @@ export async function setUpBaseImage() {
 export async function setUpImages(images = []) {
   await ensureBaseImage(root);
   say('  node images');
-  const code = await runInTerminal(process.execPath, [join(root, 'dist', 'prepare.js'), ...images]);
-  if (code !== 0) throw new SetupError('The node images could not be built. See the error above.', '', code);
+  const exitCode = await runInTerminal(process.execPath, [join(root, 'dist', 'prepare.js'), ...images]);
+  if (exitCode !== 0) throw new SetupError('The node images could not be built. See the error above.', '', exitCode);
 }

@@ -14,13 +14,13 @@
   // The dialog that starts a challenge. The user picks a level, optionally a seed, and the recipe to deploy.
   const shell = getShell();
   const text = words.challenge;
-  const offers = trackLatestResponse(() => shell.client.call('challenge.list', {}));
+  const recipeOffers = trackLatestResponse(() => shell.client.call('challenge.list', {}));
   let level = $state<ChallengeLevel>('easy');
   let seed = $state('');
   let startingRecipe = $state<string | null>(null);
   let error = $state.raw<WireError | null>(null);
   /** The error to show below the form. An error about the seed appears at the seed's field instead. */
-  const failure = $derived(error?.field === 'seed' ? null : (error ?? offers.error));
+  const formError = $derived(error?.field === 'seed' ? null : (error ?? recipeOffers.error));
   const onClose = () => (shell.asksForChallenge = false);
 
   async function start(recipe: string): Promise<void> {
@@ -41,13 +41,13 @@
 
 <Dialog open title={text.title} lead={text.lead} width={680} {onClose}>
   <div class="levels" role="radiogroup" aria-label={text.level}>
-    {#each challengeLevels as one (one)}
+    {#each challengeLevels as candidate (candidate)}
       <Choice
         group="level"
-        title={text.levels[one]}
-        note={text.levelNotes[one]}
-        checked={level === one}
-        onChoose={() => (level = one)}
+        title={text.levels[candidate]}
+        note={text.levelNotes[candidate]}
+        checked={level === candidate}
+        onChoose={() => (level = candidate)}
       />
     {/each}
   </div>
@@ -63,9 +63,9 @@
       />
     {/snippet}
   </Field>
-  {#if failure !== null}<Failure error={failure} />{/if}
+  {#if formError !== null}<Failure error={formError} />{/if}
   <ul>
-    {#each offers.value ?? [] as { recipe, title, counts } (recipe)}
+    {#each recipeOffers.value ?? [] as { recipe, title, counts } (recipe)}
       <li>
         <div class="grow">
           <b class="cut">{title}</b>

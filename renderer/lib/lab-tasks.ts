@@ -55,10 +55,10 @@ export class LabTasks {
   async destroy(lab: string): Promise<void> {
     const answer = await this.shell.questions.choose(await buildDestroyQuestion(this.shell, lab));
     if (answer === 'no') return;
-    // The dialog's option is a checkbox that keeps the snapshots.
-    const request = { lab, ...(answer === 'with-option' ? { keepSnapshots: true } : {}) };
-    const started = await this.shell.attempt(this.shell.client.call('lab.destroy', request));
-    if (started !== undefined) this.shell.router.go({ page: 'run', runId: started.runId });
+    const isKeepSnapshotsChecked = answer === 'with-option';
+    const request = { lab, ...(isKeepSnapshotsChecked ? { keepSnapshots: true } : {}) };
+    const startedRun = await this.shell.attempt(this.shell.client.call('lab.destroy', request));
+    if (startedRun !== undefined) this.shell.router.go({ page: 'run', runId: startedRun.runId });
   }
 }
 
@@ -68,7 +68,6 @@ function buildStopQuestion(lab: string, summary: LabSummary | undefined): Confir
     title: words.ask.stopAll(lab),
     lead: words.ask.stopAllLead,
     ...(activeNodes.length === 0 ? {} : { facts: [[words.ask.nodes, activeNodes.map(({ name }) => name).join(', ')]] }),
-    // `cancelTitle` and `go` are the titles of the cancel and confirm buttons.
     cancelTitle: words.common.cancel,
     confirmTitle: words.ask.stopAllGo(lab),
     danger: true,
@@ -76,8 +75,8 @@ function buildStopQuestion(lab: string, summary: LabSummary | undefined): Confir
 }
 
 /**
- * Builds the confirmation that lists what a destroy removes. If the lab may have snapshots, it has a checkbox
- * (`option`) that keeps them. While that is checked, the option's own facts and note are shown.
+ * Builds the confirmation that lists what a destroy removes. If the lab may have snapshots, the dialog has a checkbox
+ * (`option`) that keeps them. While it is checked, `option.facts` and `option.note` replace the dialog's.
  */
 async function buildDestroyQuestion(shell: Shell, lab: string): Promise<ConfirmationQuestion> {
   const [view, terminals, snapshotsText] = await Promise.all([
@@ -87,11 +86,11 @@ async function buildDestroyQuestion(shell: Shell, lab: string): Promise<Confirma
   ]);
   const summary = shell.stores.lab(lab);
   const foreignOwner = summary === undefined ? null : getForeignOwner(summary);
-  const containers = formatContainerNames(lab, view?.nodes ?? summary?.nodes ?? []);
+  const containerNames = formatContainerNames(lab, view?.nodes ?? summary?.nodes ?? []);
   const networks = view?.networks.map((network) => network.name) ?? [];
   const openTerminalCount = terminals.filter((terminal) => terminal.state !== 'closed').length;
   const removedObjects = [
-    ...(containers === '' ? [] : [[words.ask.containers, containers] as const]),
+    ...(containerNames === '' ? [] : [[words.ask.containers, containerNames] as const]),
     ...(networks.length > 0 ? [[words.ask.networks, networks.join(', ')] as const] : []),
     ...(openTerminalCount === 0 ? [] : [[words.ask.terminals, words.ask.openTerminals(openTerminalCount)] as const]),
   ];
@@ -129,7 +128,9 @@ export function formatContainerNames(lab: string, nodes: LabSummary['nodes']): s
 /** How long to wait for the list of snapshots. The engine needs time to measure large volumes. */
 const snapshotsTimeoutMs = 3000;
 
-/** Formats the names and total size of a lab's snapshots. Returns null if there are none. */
+/**
+ * Formats the names and total size of a lab's snapshots, or says that they are unknown. Returns null if there are none.
+ */
 async function describeSnapshots(client: BackendClient, lab: string): Promise<string | null> {
   const timeout = new Promise<null>((resolve) => setTimeout(() => resolve(null), snapshotsTimeoutMs));
   const listing = client.call('snapshot.list', { lab }).catch(() => null);

@@ -69,7 +69,7 @@
       <SquareTerminal size={14} aria-hidden="true" />
       <code><Unbroken text={line} /></code>
     </button>
-    {#if view !== undefined}<CommandOutcome {view} fails={command.fails} />{/if}
+    {#if view !== undefined}<CommandOutcome {view} isExpectedToFail={command.fails} />{/if}
   </div>
 {/if}
 

@@ -16,9 +16,11 @@ export interface Snapshot {
   readonly bytes: number | null;
   /** False if taking the snapshot was interrupted. Then it cannot be restored. */
   readonly complete: boolean;
-  /** Set while a restore to it is running, or after one was interrupted. */
+  /** Set while the lab is being restored from it, or after such a restore was interrupted. */
   readonly restoring?: true;
-  /** Set if a proof took it, and is running or was interrupted. `finish` restores and removes it. */
+  /**
+   * Set if it belongs to a proof that is still running or was interrupted. `quorate finish` restores and removes it.
+   */
   readonly proof?: true;
 }
 

@@ -10,8 +10,9 @@ export interface FilesOptions {
 }
 
 /**
- * Runs `quorate files`: prints the files that a lab was deployed with. A single file is printed unchanged, so that it
- * can be redirected. Several are printed as one YAML stream, each after a comment with its name.
+ * Runs `quorate files`: prints the files (`LabDocument`s) that a lab was deployed with. Files selected by name or node
+ * are printed without headers, so that they can be redirected. Otherwise all files are printed as one YAML stream, each
+ * after a comment with its name.
  * @throws LabError 'input/*' if the lab has no files, or not the requested ones
  */
 export async function runFilesCommand(

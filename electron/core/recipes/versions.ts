@@ -17,27 +17,24 @@ export interface NodeUpgrade {
 export interface ProductVersions extends Readonly<Record<Version, string>> {
   /** E.g. `OVN`. */
   readonly product: string;
-  /** The version that `Recipe.image` does not have, and its image. */
+  /** `Recipe.image` has one of the two versions. This is the other version, and its image. */
   readonly secondImage: { readonly version: Version; readonly image: string };
   /** What the upgrade of a node does, in one or two sentences. */
   readonly help: string;
   readonly parameters?: readonly Parameter[];
-  /**
-   * The nodes that have the previous version. By default, those with a program whose version does not begin with
-   * `current`.
-   */
+  /** The nodes that have the previous version. By default, those on which a program is not of the release `current`. */
   listOutdatedNodes?(request: ActionRequest): readonly string[];
   /** Whether work remains although the node already has the current version, e.g. converting a schema. */
   isUnfinished?(request: NodeActionRequest): boolean;
   /** What goes wrong if this node is upgraded now, in whole sentences. Null if the order is right. */
-  caution?(request: NodeActionRequest, older: readonly string[]): string | null;
+  caution?(request: NodeActionRequest, outdatedNodes: readonly string[]): string | null;
   /** Returns the steps that upgrade one node. They must be idempotent. @throws LabError 'input/invalid' */
-  steps(request: NodeActionRequest, older: readonly string[]): readonly Step[];
+  steps(request: NodeActionRequest, outdatedNodes: readonly string[]): readonly Step[];
   /**
    * Returns the order for a whole lab, if that is not simply one node after the other.
-   * @param older the nodes to upgrade, with the leaders last
+   * @param outdatedNodes the nodes to upgrade, with the leaders last
    */
-  order?(request: ActionRequest, older: readonly string[]): readonly NodeUpgrade[];
+  order?(request: ActionRequest, outdatedNodes: readonly string[]): readonly NodeUpgrade[];
   /** Returns commands that install the current version in a new node, before it joins a lab whose upgrade has begun. */
   install?(node: string): readonly NodeCommand[];
 }

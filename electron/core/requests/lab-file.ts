@@ -20,7 +20,8 @@ export interface ParsedLabFile {
   /** If the file belongs to another program, the lab that comes closest to what it describes. */
   readonly closestLab: RequestInput | null;
   /**
-   * Adds the position in the file to those errors of a later check that have a field, e.g. `nodes` or `settings.tls`.
+   * Takes the errors of a later check, and adds a position in the file to each that has a field, e.g. `nodes` or
+   * `settings.tls`.
    * @param overriddenFields the fields whose values do not come from the file
    */
   locate(errors: readonly WireError[], overriddenFields?: readonly string[]): readonly ValidationError[];
@@ -39,7 +40,7 @@ export function readLabFile(text: string): ParsedLabFile {
 
 /**
  * Builds a `ParsedLabFile` from the lab keys of a YAML document that has already been checked.
- * @param findings the result of that check: the validation errors (`errors`), and the position of each value
+ * @param findings the errors that the check found, and the position of each value
  */
 export function buildLabFile(
   values: Partial<typeof labFileShape.placeholder> | null,
@@ -50,20 +51,20 @@ export function buildLabFile(
     input: recipe === undefined ? null : { recipe, ...otherValues, ...(then && { then: [...then] }) },
     errors: findings.errors,
     closestLab: null,
-    locate: (errors, overriddenFields = []) => errors.map((one) => locate(findings, one, overriddenFields)),
+    locate: (errors, overriddenFields = []) =>
+      errors.map((error) => addFilePosition(findings, error, overriddenFields)),
   };
 }
 
 /**
  * Returns all validation errors of a lab file, including those that depend on its recipe.
- * @param overrides `input` is the request after command line options have changed it, and `elsewhere` lists the fields
- *   that they changed
+ * @param overrides the request after command line options have changed it, and the fields that they changed
  */
 export function checkLabFile(
   file: ParsedLabFile,
   context: RequestContext,
   overrides: { readonly input: RequestInput | null; readonly elsewhere: readonly string[] } = {
-    ...file,
+    input: file.input,
     elsewhere: [],
   },
 ): readonly ValidationError[] {
@@ -95,7 +96,7 @@ const getDeduplicationKey = (field = '') => /^then\.\d+/.exec(field)?.[0] ?? fie
  * Adds the position of an error's field in the file. Returns the error unchanged if the file does not provide that
  * field.
  */
-function locate(
+function addFilePosition(
   findings: ValidationFindings,
   error: ValidationError,
   overriddenFields: readonly string[],
@@ -103,6 +104,6 @@ function locate(
   if (error.field === undefined || overriddenFields.includes(error.field)) return error;
   const keys = error.field.split('.');
   // A recipe's check may name a setting without the prefix `settings.`.
-  const path = [keys, ['settings', ...keys]].find((one) => findings.has(one));
+  const path = [keys, ['settings', ...keys]].find((candidate) => findings.has(candidate));
   return path === undefined ? error : { ...error, at: findings.getValuePosition(path, error.at) };
 }

@@ -33,11 +33,11 @@ export async function runNodesStep(
       }),
     ),
   );
-  const unconnected = await findUnconnectedNetworks(nodes, execution);
+  const unconnectedNetworksByNode = await findUnconnectedNetworks(nodes, execution);
   const creations = nodes.map((spec, index) => {
     const command = creationCommands[index];
     const existingId = execution.ids.get(spec.node);
-    const networksToConnect = unconnected.get(spec.node) ?? [];
+    const networksToConnect = unconnectedNetworksByNode.get(spec.node) ?? [];
     if (existingId !== undefined && networksToConnect.length === 0) return skipCommand(command);
     if (existingId !== undefined)
       return trackCommand(command, execution, async () => {
@@ -46,7 +46,8 @@ export async function runNodesStep(
       });
     return trackCommand(command, execution, async () => {
       const create = (signal: AbortSignal) => execution.engine.nodes.create(spec, signal);
-      // A replacement is neither cancelled nor recorded for the undo, so that the lab does not lose the node.
+      // Creating a replacement cannot be cancelled or undone: the old container is gone, so the lab would lose the
+      // node.
       const creating = replacedNodes.includes(spec.node)
         ? create(AbortSignal.timeout(step.timeout))
         : createAndRecord(record, spec.name, execution, create);

@@ -26,7 +26,7 @@ import {
  */
 export async function runProcedure(
   step: StepOf<'procedure'>,
-  record: StepRecord,
+  stepRecord: StepRecord,
   execution: ExecutionContext,
 ): Promise<void> {
   const { captured } = execution.record;
@@ -43,9 +43,12 @@ export async function runProcedure(
     execution.signal.throwIfAborted();
     const { node, words } = nodeCommand;
     const printsSecret = false;
-    const command = createCommandRecord({ on: node, line: formatCommandLine(nodeCommand, captured) }, printsSecret);
-    record.commands.push(command);
-    markStarted(command);
+    const commandRecord = createCommandRecord(
+      { on: node, line: formatCommandLine(nodeCommand, captured) },
+      printsSecret,
+    );
+    stepRecord.commands.push(commandRecord);
+    markStarted(commandRecord);
     execution.notifyChange();
     try {
       const result = await execution.engine.exec(getNodeId(execution, node), resolveArguments(words, captured), {
@@ -56,18 +59,18 @@ export async function runProcedure(
         onOutput: (text) => {
           if (mode === 'read') return;
           onOutput?.(text);
-          appendCommandOutput(command, text);
+          appendCommandOutput(commandRecord, text);
           execution.notifyChange();
         },
       });
-      if (mode === 'read') appendCommandOutput(command, result.stderr);
+      if (mode === 'read') appendCommandOutput(commandRecord, result.stderr);
       if (result.timedOut || (mode !== 'attempt' && result.exitCode !== 0))
-        throw buildCommandError(step, nodeCommand, command, result);
-      command.exitCode = result.exitCode;
-      markEnded(command);
+        throw buildCommandError(step, nodeCommand, commandRecord, result);
+      commandRecord.exitCode = result.exitCode;
+      markEnded(commandRecord);
       return result;
     } catch (error) {
-      markEnded(command, execution.signal.aborted ? new LabError('cancelled', 'Cancelled.') : error);
+      markEnded(commandRecord, execution.signal.aborted ? new LabError('cancelled', 'Cancelled.') : error);
       throw error;
     } finally {
       execution.notifyChange();
@@ -75,7 +78,7 @@ export async function runProcedure(
   }
 
   // Drop the commands of an earlier attempt.
-  record.commands = [];
+  stepRecord.commands = [];
   const operator: Operator = {
     run: async (command) => (await execute(command, 'run')).stdout.trim(),
     read: async (command) => (await execute(command, 'read')).stdout,
@@ -88,8 +91,8 @@ export async function runProcedure(
     folder: (node, path) => execution.engine.copyFolderFrom(getNodeId(execution, node), path),
   };
   const note = (text: string) => {
-    record.note = text;
+    stepRecord.note = text;
     execution.notifyChange();
   };
-  record.note = await step.run(operator, { signal: execution.signal, note });
+  stepRecord.note = await step.run(operator, { signal: execution.signal, note });
 }

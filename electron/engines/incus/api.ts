@@ -19,7 +19,7 @@ export interface IncusApiRequest {
   readonly body?: object;
   /** A raw body to send instead of JSON. */
   readonly upload?: { readonly content: Readable | Buffer; readonly headers: Readonly<Record<string, string>> };
-  /** What the call does, for error messages, e.g. `start the node`. */
+  /** What the request does, for error messages, e.g. `start the node`. */
   readonly purpose: string;
   /** Milliseconds until the response is complete or, for an operation, until it has finished. Default 30 000. */
   readonly timeout?: number;
@@ -51,19 +51,16 @@ const pingTimeoutMs = 2000;
 
 /**
  * A client of the REST API of an Incus cluster, scoped to one project. Every request has a deadline and takes a signal,
- * and every failure is a LabError.
- * Any cluster member can serve a request, forwarding it if it concerns another member. So `#withFailover` tries the
- * next address when a member is unresponsive, while `#send` makes one attempt. Incus runs slow calls asynchronously, as
- * an "operation" that the client then waits for. A `PinnedAgent` accepts only the server certificate with the cluster's
- * fingerprint.
+ * and every failure is a LabError. Any cluster member can serve a request, so the client tries the next address when a
+ * member is unresponsive. It accepts only the server certificate with the cluster's fingerprint.
  */
 export class IncusApi {
   readonly project: string;
   /** All timeouts are multiplied by this. `readClusterHealth` sets it from the project's configuration. */
   timeoutFactor = 1;
   readonly #agent: PinnedAgent;
-  readonly #socketAgent: PinnedAgent;
-  readonly #sockets = new Set<WebSocket>();
+  readonly #websocketAgent: PinnedAgent;
+  readonly #openSockets = new Set<WebSocket>();
   /** The members' addresses in the order in which they are tried. Unresponsive ones are moved to the end. */
   #addresses: readonly string[];
 
@@ -71,7 +68,7 @@ export class IncusApi {
     this.project = remote.project;
     this.#addresses = remote.addresses;
     this.#agent = new PinnedAgent(remote.fingerprint, remote, /* keepAlive */ true);
-    this.#socketAgent = new PinnedAgent(remote.fingerprint, remote, /* keepAlive */ false);
+    this.#websocketAgent = new PinnedAgent(remote.fingerprint, remote, /* keepAlive */ false);
   }
 
   get addresses(): readonly string[] {
@@ -84,21 +81,24 @@ export class IncusApi {
   }
 
   /** Sends a request and returns the `metadata` of its response. */
-  async json<T>(call: IncusApiRequest): Promise<T> {
-    return this.#request(call, async (response) => (await readResponse(response, call, this.project)).metadata as T);
+  async json<T>(apiRequest: IncusApiRequest): Promise<T> {
+    return this.#request(
+      apiRequest,
+      async (response) => (await readResponse(response, apiRequest, this.project)).metadata as T,
+    );
   }
 
-  /** Starts an asynchronous operation and waits until it has finished. */
-  async operation(call: IncusApiRequest): Promise<IncusOperation> {
+  /** Sends a request that Incus runs asynchronously, as an "operation", and waits until that has finished. */
+  async operation(apiRequest: IncusApiRequest): Promise<IncusOperation> {
     const startedAt = Date.now();
-    const { timeout = defaultTimeoutMs } = call;
-    const startedOperation = await this.json<IncusOperation | null>(call);
-    // Some calls return an operation only if they take long.
+    const { timeout = defaultTimeoutMs } = apiRequest;
+    const startedOperation = await this.json<IncusOperation | null>(apiRequest);
+    // Incus completes some requests at once, without an operation.
     if (startedOperation?.id === undefined)
       return { id: '', status_code: operationStatus.succeeded, metadata: null, err: '' };
-    // `wait` multiplies its timeout by the factor, so the elapsed time is divided by it first.
+    // `waitForOperation` multiplies its timeout by the factor, so the elapsed time is divided by it first.
     const remainingMs = timeout - (Date.now() - startedAt) / this.timeoutFactor;
-    return this.wait(startedOperation.id, { ...call, timeout: Math.max(1000, remainingMs) });
+    return this.wait(startedOperation.id, { ...apiRequest, timeout: Math.max(1000, remainingMs) });
   }
 
   /** Waits until an operation has finished, and throws if it failed or timed out. */
@@ -120,19 +120,20 @@ export class IncusApi {
   }
 
   /** Downloads the last `maxBytes` of a file. Returns null if the path is not a regular file. */
-  file(call: IncusApiRequest, maxBytes: number): Promise<FileEnd | null> {
-    return this.#request(call, async (response) => {
+  file(apiRequest: IncusApiRequest, maxBytes: number): Promise<FileEnd | null> {
+    return this.#request(apiRequest, async (response) => {
       // An error arrives as JSON, for which `readResponse` throws.
-      if (response.statusCode !== 200) await readResponse(response, call, this.project);
+      if (response.statusCode !== 200) await readResponse(response, apiRequest, this.project);
       const content = await readStreamTail(response, maxBytes);
       return response.headers['x-incus-type'] === 'file' ? content : null;
     });
   }
 
   /** Lists the names in a folder of an instance. Returns null if the path is not a folder. */
-  folder(call: IncusApiRequest): Promise<readonly string[] | null> {
-    return this.#request(call, async (response) => {
-      if (response.statusCode !== 200) await readResponse(response, call, this.project);
+  folder(apiRequest: IncusApiRequest): Promise<readonly string[] | null> {
+    return this.#request(apiRequest, async (response) => {
+      // An error arrives as JSON, for which `readResponse` throws.
+      if (response.statusCode !== 200) await readResponse(response, apiRequest, this.project);
       const content = await buffer(response);
       if (response.headers['x-incus-type'] !== 'directory') return null;
       return (JSON.parse(content.toString()) as { readonly metadata: readonly string[] | null }).metadata ?? [];
@@ -147,7 +148,7 @@ export class IncusApi {
   socket(path: string, query: Readonly<Record<string, string>>, purpose: string): Promise<WebSocket> {
     return this.#withFailover('GET', undefined, async (address) => {
       const socket = new WebSocket(`wss://${address}/1.0${path}?${this.#formatQuery(query)}`, {
-        agent: this.#socketAgent,
+        agent: this.#websocketAgent,
         handshakeTimeout: 10_000 * this.timeoutFactor,
         perMessageDeflate: false,
       });
@@ -158,8 +159,8 @@ export class IncusApi {
           readResponse(response, { purpose }, this.project).then(() => reject(new Error('no websocket')), reject);
         });
       });
-      this.#sockets.add(socket);
-      socket.once('close', () => this.#sockets.delete(socket));
+      this.#openSockets.add(socket);
+      socket.once('close', () => this.#openSockets.delete(socket));
       // Errors can be ignored here, because a `close` event follows each.
       return socket.on('error', () => undefined);
     }).catch((error: unknown) => {
@@ -169,8 +170,8 @@ export class IncusApi {
 
   close(): void {
     this.#agent.destroy();
-    this.#socketAgent.destroy();
-    for (const socket of this.#sockets) socket.terminate();
+    this.#websocketAgent.destroy();
+    for (const socket of this.#openSockets) socket.terminate();
   }
 
   #formatQuery(query: IncusApiRequest['query'] = {}): string {
@@ -178,10 +179,15 @@ export class IncusApi {
     return new URLSearchParams(entries.map(([key, value]) => [key, String(value)])).toString();
   }
 
-  async #request<T>(call: IncusApiRequest, read: (response: IncomingMessage) => Promise<T>): Promise<T> {
-    const { signal, purpose } = call;
+  async #request<T>(
+    apiRequest: IncusApiRequest,
+    consumeResponse: (response: IncomingMessage) => Promise<T>,
+  ): Promise<T> {
+    const { signal, purpose } = apiRequest;
     try {
-      return await this.#withFailover(call.method, signal, (address) => this.#send(address, call, read));
+      return await this.#withFailover(apiRequest.method, signal, (address) =>
+        this.#send(address, apiRequest, consumeResponse),
+      );
     } catch (error) {
       if (signal?.aborted === true) throw new LabError('cancelled', 'Cancelled.');
       throw toIncusConnectionError(error, purpose);
@@ -218,20 +224,24 @@ export class IncusApi {
   }
 
   async #isResponsive(address: string): Promise<boolean> {
-    const call = { method: 'GET', path: '', timeout: pingTimeoutMs, purpose: 'reach a host' } as const;
-    return this.#send(address, call, (response) => Promise.resolve(response.resume())).then(
+    const apiRequest = { method: 'GET', path: '', timeout: pingTimeoutMs, purpose: 'reach a host' } as const;
+    return this.#send(address, apiRequest, (response) => Promise.resolve(response.resume())).then(
       () => true,
       () => false,
     );
   }
 
-  /** Sends one request to one address, and passes the response to `read`. The timeout covers the reading too. */
-  async #send<T>(address: string, call: IncusApiRequest, read: (response: IncomingMessage) => Promise<T>): Promise<T> {
-    const { signal, upload } = call;
-    const timeoutMs = (call.timeout ?? defaultTimeoutMs) * this.timeoutFactor;
-    const json = call.body === undefined ? null : Buffer.from(JSON.stringify(call.body));
-    const httpRequest = request(`https://${address}/1.0${call.path}?${this.#formatQuery(call.query)}`, {
-      method: call.method,
+  /** Sends one request to one address, without failover. The timeout also covers `consumeResponse`. */
+  async #send<T>(
+    address: string,
+    apiRequest: IncusApiRequest,
+    consumeResponse: (response: IncomingMessage) => Promise<T>,
+  ): Promise<T> {
+    const { signal, upload } = apiRequest;
+    const timeoutMs = (apiRequest.timeout ?? defaultTimeoutMs) * this.timeoutFactor;
+    const json = apiRequest.body === undefined ? null : Buffer.from(JSON.stringify(apiRequest.body));
+    const httpRequest = request(`https://${address}/1.0${apiRequest.path}?${this.#formatQuery(apiRequest.query)}`, {
+      method: apiRequest.method,
       agent: this.#agent,
       headers: {
         ...(json === null ? {} : { 'content-type': 'application/json', 'content-length': json.length }),
@@ -245,7 +255,7 @@ export class IncusApi {
       httpRequest.destroy(error);
     };
     const cancel = () => abortWith(new LabError('cancelled', 'Cancelled.'));
-    const timer = setTimeout(() => abortWith(createTimeoutError(timeoutMs, call.purpose)), timeoutMs);
+    const timer = setTimeout(() => abortWith(createTimeoutError(timeoutMs, apiRequest.purpose)), timeoutMs);
     signal?.addEventListener('abort', cancel, { once: true });
     try {
       const response = new Promise<IncomingMessage>((resolve, reject) => {
@@ -257,7 +267,7 @@ export class IncusApi {
         httpRequest.end(upload?.content ?? json ?? undefined);
       else if (upload.content.errored) httpRequest.destroy(upload.content.errored);
       else upload.content.on('error', (error) => httpRequest.destroy(error)).pipe(httpRequest);
-      return await read(await response);
+      return await consumeResponse(await response);
     } catch (error) {
       throw abortReason ?? error;
     } finally {

@@ -10,7 +10,6 @@ export interface NetworkAttachment {
   readonly name: string;
   readonly address: string;
   readonly bridge: string;
-  /** The prefix length of the network's subnet. */
   readonly prefix: string;
   /** Only set for virtual machines; containers get their MTU from Incus. */
   readonly mtu?: number;
@@ -31,24 +30,24 @@ export function buildNicDevice(
 }
 
 /**
- * Builds the request body that creates a node's instance (`InstancesPost`, shared/api/instance.go), without its
- * `source`. The node's labels are not part of the body. They are in the instance's only profile, which has the node's
- * name.
+ * Builds the request body that creates a node's instance (`InstancesPost`, shared/api/instance.go), without the image
+ * to create it from. The node's labels are not part of the body. They are in the instance's only profile, which has the
+ * node's name.
  * @param imageEnvironment the environment variables of the node's image
  */
 export function buildInstanceBody(
   spec: NodeSpec,
-  networks: readonly NetworkAttachment[],
-  pool: string,
+  attachments: readonly NetworkAttachment[],
+  storagePool: string,
   imageEnvironment: StringMap,
 ): object {
   const { name, volumes = [], vm: isMachine = false } = spec;
-  const environment = { ...imageEnvironment, ...spec.environment, ...buildInitVariables(spec, networks) };
+  const environment = { ...imageEnvironment, ...spec.environment, ...buildInitVariables(spec, attachments) };
   // Incus mounts a volume into a container. A virtual machine gets it as a block device, and mounts it itself.
   const volumeDevices = volumes.map(({ name: source, path }, index) =>
     isMachine
-      ? [getVolumeDeviceName(index), { type: 'disk', pool, source }]
-      : [source, { type: 'disk', pool, source, path }],
+      ? [getVolumeDeviceName(index), { type: 'disk', pool: storagePool, source }]
+      : [source, { type: 'disk', pool: storagePool, source, path }],
   );
   const mountPoints = volumes.map(({ path }) => path);
   return {
@@ -56,8 +55,8 @@ export function buildInstanceBody(
     type: getInstanceType(isMachine),
     profiles: [name],
     devices: {
-      root: { type: 'disk', path: '/', pool },
-      ...Object.fromEntries(networks.map((network, index) => [network.name, buildNicDevice(network, index)])),
+      root: { type: 'disk', path: '/', pool: storagePool },
+      ...Object.fromEntries(attachments.map((network, index) => [network.name, buildNicDevice(network, index)])),
       ...(Object.fromEntries(volumeDevices) as object),
       ...(isMachine ? agentDrive : {}),
     },
@@ -86,14 +85,16 @@ function buildContainerConfig({ memoryMiB, pids, needs }: NodeSpec): StringMap {
  * Builds the environment variables from which `resources/node-programs/init.pl` and `resources/incus-vm/interfaces` set
  * up the node's host name and network.
  */
-function buildInitVariables(spec: NodeSpec, networks: readonly NetworkAttachment[]): StringMap {
-  const networkCards = networks.map(({ address, mtu }, index) => `eth${index},${deriveMacAddress(address)},${mtu}`);
+function buildInitVariables(spec: NodeSpec, attachments: readonly NetworkAttachment[]): StringMap {
+  const nicDescriptions = attachments.map(
+    ({ address, mtu }, index) => `eth${index},${deriveMacAddress(address)},${mtu}`,
+  );
   return {
     QUORATE_NODE: spec.hostname ?? spec.node,
-    QUORATE_ADDRESSES: networks.map(({ address, prefix }, index) => `eth${index}=${address}/${prefix}`).join(' '),
+    QUORATE_ADDRESSES: attachments.map(({ address, prefix }, index) => `eth${index}=${address}/${prefix}`).join(' '),
     QUORATE_HOSTS: Object.entries(buildStaticHosts(spec))
       .map(([name, address]) => `${name}=${address}`)
       .join(' '),
-    ...(spec.vm === true ? { QUORATE_CARDS: networkCards.join(' ') } : {}),
+    ...(spec.vm === true ? { QUORATE_CARDS: nicDescriptions.join(' ') } : {}),
   };
 }

@@ -8,8 +8,8 @@ import type { SidecarSpec } from '../specs.ts';
 import { getContainerImageFiles } from './image-files.ts';
 
 /**
- * The timeouts for checking whether a node has the tools (the files of the sidecar image `net`), and for copying them
- * there.
+ * The timeouts for checking whether a node has the tools, and for copying them there. The tools are the files of the
+ * sidecar image `net`.
  */
 const checkTimeoutMs = 60_000;
 const copyTimeoutMs = 600_000;
@@ -50,9 +50,9 @@ export const wrapWithNodeTools = (image: string, command: readonly string[]): re
  * image are copied into the node on first use, and their programs run in the node itself.
  */
 export class NodeTools implements EngineSidecars {
-  readonly #copies = new SharedWork<void>();
+  readonly #copiesInProgress = new SharedWork<void>();
 
-  /** @param containers the container engine that built the sidecar image */
+  /** @param containerImages the images of the container engine that built the sidecar image */
   constructor(
     private readonly nodes: Pick<NodeAccess, 'exec' | 'attach'>,
     private readonly containers: EngineImages,
@@ -74,12 +74,13 @@ export class NodeTools implements EngineSidecars {
   ensure(node: SidecarSpec['node'], image: string, signal: AbortSignal): Promise<void> {
     const copyIfMissing = async (_onLine: unknown, copySignal: AbortSignal) => {
       const checkCommand = ['test', '-d', getToolsFolder(image)];
-      if (
-        (await this.nodes.exec(node.id, checkCommand, { timeout: checkTimeoutMs, signal: copySignal })).exitCode !== 0
-      )
+      const checkResult = await this.nodes.exec(node.id, checkCommand, { timeout: checkTimeoutMs, signal: copySignal });
+      if (checkResult.exitCode !== 0)
         await this.#copy(node, image, AbortSignal.any([copySignal, AbortSignal.timeout(copyTimeoutMs)]));
     };
-    return this.#copies.join(`${node.id} ${image}`, copyIfMissing, () => undefined, signal);
+    const ignoreProgress = () => undefined;
+    // Concurrent calls for the same node and image share one copy.
+    return this.#copiesInProgress.join(`${node.id} ${image}`, copyIfMissing, ignoreProgress, signal);
   }
 
   /** Exports the image's files from the container engine, and pipes them into `unpackScript` in the node. */
@@ -96,21 +97,21 @@ export class NodeTools implements EngineSidecars {
     unpackProcess.onError(collectOutput);
     const exited = new Promise<number | null>((resolve) => unpackProcess.onEnd(resolve));
     const input = new Writable({
-      write: (bytes: Uint8Array, _encoding, sent) => unpackProcess.write(bytes, () => sent()),
+      write: (bytes: Uint8Array, _encoding, onWritten) => unpackProcess.write(bytes, () => onWritten()),
     });
     const stopExport = new AbortController();
-    // Resolves to the export's error message, or to '' on success.
-    const exportError = files.writeTo(input, AbortSignal.any([signal, stopExport.signal])).then(
+    // Empty if the export succeeds.
+    const exportErrorMessage = files.writeTo(input, AbortSignal.any([signal, stopExport.signal])).then(
       () => '',
       (error: unknown) => String(error),
     );
-    void exportError.then(() => unpackProcess.endInput());
+    void exportErrorMessage.then(() => unpackProcess.endInput());
     const exitCode = await exited;
     stopExport.abort();
     input.destroy();
     if (exitCode === 0) return;
     throw new LabError('engine/refused', `The programs for links and captures could not be copied to ${node}.`, {
-      detail: `${output}\n${await exportError}`.trim(),
+      detail: `${output}\n${await exportErrorMessage}`.trim(),
     });
   }
 }

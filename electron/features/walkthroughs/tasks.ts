@@ -18,26 +18,25 @@ export interface WalkthroughTask {
 
 /** Groups the blocks of a step into its tasks, in order. Only the last task can be without checks. */
 export function groupIntoTasks(blocks: readonly WalkthroughBlock[]): readonly WalkthroughTask[] {
-  const tasks: { commands: CommandBlock[]; checks: WalkthroughCheck[]; isSolved: boolean }[] = [];
-  /** Returns the current task, or starts a new one if `isOver` is true for the current one. */
-  const getOrStartTask = (isOver: (current: (typeof tasks)[number]) => boolean) => {
+  const tasks: { commands: CommandBlock[]; checks: WalkthroughCheck[]; hasCommandsAfterChecks: boolean }[] = [];
+  /** Returns the current task. Starts a new one if there is none yet, or if the current one `isComplete`. */
+  const getOrStartTask = (isComplete: (current: (typeof tasks)[number]) => boolean) => {
     const current = tasks.at(-1);
-    if (current !== undefined && !isOver(current)) return current;
-    const newTask = { commands: [], checks: [], isSolved: false };
+    if (current !== undefined && !isComplete(current)) return current;
+    const newTask = { commands: [], checks: [], hasCommandsAfterChecks: false };
     tasks.push(newTask);
     return newTask;
   };
   for (const block of flattenBlocks(blocks)) {
-    // A check starts a new task if a solution has followed the current task's checks (`isSolved`). A command starts a
-    // new task if the current one already has checks. The commands of a hint or a solution never start one.
-    if (block.type === 'checks') getOrStartTask(({ isSolved }) => isSolved).checks.push(...block.checks);
+    if (block.type === 'checks') getOrStartTask((task) => task.hasCommandsAfterChecks).checks.push(...block.checks);
     else if (block.type === 'command') getOrStartTask(({ checks }) => checks.length > 0).commands.push(block);
     else if (block.type === 'hint' || block.type === 'solution') {
       const commands = listCommandBlocks(block.blocks);
       if (commands.length === 0) continue;
+      // The commands of a hint or a solution always belong to the current task.
       const current = getOrStartTask(() => false);
       current.commands.push(...commands);
-      current.isSolved = current.checks.length > 0;
+      current.hasCommandsAfterChecks = current.checks.length > 0;
     }
   }
   return tasks;

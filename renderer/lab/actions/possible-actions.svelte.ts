@@ -2,16 +2,18 @@ import type { LabState } from '../lab-state.svelte.ts';
 
 /** The delay before querying after an event, because one change causes several events in quick succession. */
 const debounceMs = 200;
+/** Takes the place of a node's name for the actions on the whole lab. */
+const labWideKey = '';
 
 /**
  * Tracks which of the recipe's actions can be started at present, so that menus offer only those. The backend works
  * this out from the actions' plans.
  */
 export class PossibleActions {
-  /** The ids of the possible actions, by node name. The key `''` holds the lab-wide actions. */
+  /** The ids of the possible actions, by node name or `labWideKey`. */
   #actionIdsByNode = $state.raw<Readonly<Record<string, readonly string[]>>>({});
   // Derived separately, so that `watch` does not rerun for each of the several views that arrive per second.
-  readonly #canStart = $derived.by(
+  readonly #canStartActions = $derived.by(
     () => this.lab.liveView?.runId === null && (this.lab.recipe?.actions ?? []).length > 0,
   );
   readonly #eventCount = $derived.by(() => this.lab.events.length);
@@ -23,13 +25,13 @@ export class PossibleActions {
    * refuses it and says why.
    */
   has(action: string, node: string | null): boolean {
-    return this.#actionIdsByNode[node ?? '']?.includes(action) ?? true;
+    return this.#actionIdsByNode[node ?? labWideKey]?.includes(action) ?? true;
   }
 
   /** Queries the actions of the lab and of the selected node, and again after each event. Call it in an `$effect`. */
   readonly watch = (): (() => void) | undefined => {
     const { node } = this.lab;
-    if (!this.#canStart) return undefined;
+    if (!this.#canStartActions) return undefined;
     const aborter = new AbortController();
     // Reading the number of events makes the effect rerun after each event.
     const delayMs = this.#eventCount === 0 ? 0 : debounceMs;
@@ -46,10 +48,11 @@ export class PossibleActions {
   async #fetch(node: string | null, signal: AbortSignal): Promise<void> {
     const { client, name } = this.lab;
     const input = { lab: name, ...(node === null ? {} : { node }) };
-    // If the call fails, drop the entry, so that `has` treats it as unknown.
+    // If the call fails, drop the entry, so that `isPossible` treats the actions as unknown.
     const ids = await client.call('lab.possibleActions', input).catch(() => null);
     if (signal.aborted) return;
-    const otherEntries = Object.entries(this.#actionIdsByNode).filter(([key]) => key !== (node ?? ''));
-    this.#actionIdsByNode = Object.fromEntries(ids === null ? otherEntries : [...otherEntries, [node ?? '', ids]]);
+    const updatedKey = node ?? labWideKey;
+    const otherEntries = Object.entries(this.#actionIdsByNode).filter(([key]) => key !== updatedKey);
+    this.#actionIdsByNode = Object.fromEntries(ids === null ? otherEntries : [...otherEntries, [updatedKey, ids]]);
   }
 }

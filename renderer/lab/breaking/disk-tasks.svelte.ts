@@ -10,9 +10,9 @@ import { describeNodeLoss } from './forecast.ts';
 const words = labWords.break.disk;
 
 /** The disk faults that the Break menu offers. */
-export type DiskFaultChoice = keyof typeof faults;
+export type DiskFaultChoice = keyof typeof faultByChoice;
 
-const faults = {
+const faultByChoice = {
   power: { is: 'power' },
   slow: { is: 'bad', slowMs: 300 },
   stall: { is: 'bad', slowMs: 3000 },
@@ -38,11 +38,13 @@ export class DiskTasks {
 
   /** Lists the disk faults that can be injected into this node at present. Reactive. */
   listFaults({ request, runId }: LabView, { state, auxiliary }: NodeView): readonly DiskFaultChoice[] {
-    const disk = this.lab.recipe?.disk;
-    if (disk === undefined || state !== 'running' || auxiliary !== undefined || runId !== null) return [];
-    if (disk === 'can be wiped' || this.needsSetting) return ['wipe'];
+    const diskFaultSupport = this.lab.recipe?.disk;
+    const isRunningMember = state === 'running' && auxiliary === undefined;
+    const hasActiveRun = runId !== null;
+    if (diskFaultSupport === undefined || !isRunningMember || hasActiveRun) return [];
+    if (diskFaultSupport === 'can be wiped' || this.needsSetting) return ['wipe'];
     // Labs of virtual machines get no separate `power` fault, because killing a machine already has that effect.
-    return (Object.keys(faults) as DiskFaultChoice[]).filter(
+    return (Object.keys(faultByChoice) as DiskFaultChoice[]).filter(
       (choice) => choice !== 'power' || !usesVirtualMachines(request),
     );
   }
@@ -51,16 +53,16 @@ export class DiskTasks {
   async confirmAndInject(node: string, choice: DiskFaultChoice): Promise<void> {
     const { liveView: view, name: lab } = this.lab;
     if (view === null) return;
-    const fault = faults[choice];
-    const agreed = await this.shell.questions.ask({
+    const fault = faultByChoice[choice];
+    const isConfirmed = await this.shell.questions.ask({
       title: labWords.break.question(words.does[choice](node)),
-      lead: fault.is === 'bad' ? `${words.lasts}.` : describeNodeLoss(view, node, false),
+      lead: fault.is === 'bad' ? `${words.lasts}.` : describeNodeLoss(view, node),
       facts: [[labWords.break.how, words.means[choice]]],
       cancelTitle: labWords.break.cancel,
       confirmTitle: words.does[choice](node),
       danger: true,
     });
-    if (!agreed) return;
+    if (!isConfirmed) return;
     this.lab.past.returnToLive();
     const started = await this.shell.attempt(this.lab.client.call('disk.break', { lab, nodes: [node], fault }));
     if (started !== undefined) this.shell.followRun(lab, started.runId, 'action');

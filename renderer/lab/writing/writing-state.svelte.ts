@@ -10,7 +10,7 @@ import { writingWords as words } from './words.ts';
  * lost writes.
  */
 export class WritingState {
-  #view = $state.raw<WritingView | null>(null);
+  #status = $state.raw<WritingView | null>(null);
   #isBusy = $state(false);
 
   constructor(private readonly lab: Pick<LabState, 'client' | 'name' | 'liveView' | 'recipe'>) {}
@@ -28,24 +28,21 @@ export class WritingState {
 
   /** The latest status, which remains after Keep writing has stopped. Null if it was never on. */
   get view(): WritingView | null {
-    return this.#view;
+    return this.#status;
   }
 
   get isOn(): boolean {
-    return isWritingOn(this.#view);
+    return isWritingOn(this.#status);
   }
 
   /** The status while Keep writing is on, otherwise null. */
   get live(): WritingView | null {
-    return this.isOn ? this.#view : null;
+    return this.isOn ? this.#status : null;
   }
 
-  /**
-   * Finds the client on the side of a partition that has these nodes. Returns null if there is none, in which case only
-   * a forecast can be shown.
-   */
-  findSideClient(side: readonly string[]): WritingClient | null {
-    return this.live?.clients.find((client) => client.side !== null && side.includes(client.node)) ?? null;
+  /** Finds the test client on the side of a partition that has these nodes. Returns null if that side has none. */
+  findSideClient(sideNodes: readonly string[]): WritingClient | null {
+    return this.live?.clients.find((client) => client.side !== null && sideNodes.includes(client.node)) ?? null;
   }
 
   async toggle(shell: Pick<Shell, 'attempt'>): Promise<void> {
@@ -70,7 +67,7 @@ export class WritingState {
 
   /** Subscribes to the status, and returns the function that unsubscribes. Call it in an `$effect`. */
   readonly watch = (): (() => void) =>
-    this.lab.client.subscribe('writing', { lab: this.lab.name }, (view) => (this.#view = view));
+    this.lab.client.subscribe('writing', { lab: this.lab.name }, (status) => (this.#status = status));
 }
 
 /** The Svelte context with the state of Keep writing. lab.svelte sets it. */

@@ -2,10 +2,7 @@ import { challengeTexts as shared } from '../../../shared/text/challenge-texts.t
 import type { ChallengeLevel } from '../../../shared/model/challenge.ts';
 import { formatCountWithNoun } from '../format.ts';
 
-/**
- * The user interface texts of challenges: the dialog that starts one, its pane beside the lab, and its result. In a
- * confirmation dialog, `…Ask` is the question, `…Lead` the explanation, and `…Go` the confirm button.
- */
+/** The user interface texts of challenges: the dialog that starts one, its pane beside the lab, and its result. */
 export const challengeWords = {
   challenge: {
     ...shared,
@@ -22,7 +19,7 @@ export const challengeWords = {
     } satisfies Record<ChallengeLevel, string>,
     seed: 'Seed',
     seedHelp: 'Optional. The same number gives a whole class the same challenge.',
-    number: (number: number) => (number === 0 ? 'None at this level' : formatCountWithNoun(number, 'challenge')),
+    number: (count: number) => (count === 0 ? 'None at this level' : formatCountWithNoun(count, 'challenge')),
     start: 'Start',
     startIn: (recipe: string) => `Start a challenge in ${recipe}`,
     place: (level: ChallengeLevel, seed: number) => `Challenge · ${shared.levels[level]} · seed ${seed}`,
@@ -35,7 +32,7 @@ export const challengeWords = {
     goal: { met: 'Met', unmet: 'Not met', unknown: 'Unknown', unchecked: 'Not checked yet' },
     check: 'Check',
     checking: 'A client is testing the lab',
-    hint: (given: number, all: number) => `Hint ${given + 1} of ${all}`,
+    hint: (givenCount: number, totalCount: number) => `Hint ${givenCount + 1} of ${totalCount}`,
     giveUp: 'Give up…',
     giveUpAsk: 'Give up?',
     giveUpLead: 'You get all hints and the cause, and the lab shows its status again. It stays broken.',

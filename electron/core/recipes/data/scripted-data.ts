@@ -18,15 +18,15 @@ export function scriptedData(scripts: DataScripts): RecipeData {
     save: async (server) => {
       const file = getScriptFilePath(server, 'save');
       const failurePrefix = 'The data could not be saved';
+      // The file is only read when the caller iterates over the content.
       const content = server.workspace.read(`cat ${file}`, server.signal);
       const output = requireSuccess(await attemptScript(scripts, server, { script: 'save' }), failurePrefix, server);
-      // A `save` script that prints a `format` line has described its file. Otherwise the `check` script has to do
-      // that.
+      // A `save` script that prints a `format` line has described its file. Otherwise the `check` script describes it.
       if (/^format /m.test(output)) return { ...parseDataDescription(output), content };
-      const checked = await attemptScript(scripts, server, { script: 'check', input: file });
+      const checkResult = await attemptScript(scripts, server, { script: 'check', input: file });
       // The saved file is complete, so drop the check's remarks about what a load would leave out.
       return {
-        ...parseDataDescription(requireSuccess(checked, failurePrefix, server)),
+        ...parseDataDescription(requireSuccess(checkResult, failurePrefix, server)),
         leftOut: [],
         notes: [],
         content,
@@ -37,10 +37,10 @@ export function scriptedData(scripts: DataScripts): RecipeData {
       if (switchOver !== undefined) requireAllMembers(server.lab);
       const { workspace } = server;
       const environment = add ? { add: 'true' } : {};
-      const printed = await attemptScript(scripts, server, { script: 'check', environment });
-      // A check that runs out of memory fails, and can still estimate how much it needs.
-      if (printed.exitCode !== 0) requireMemory(parseDataDescription(printed.stdout).memoryMiB);
-      const description = requireDataDescription(printed, name, workspace.node);
+      const checkResult = await attemptScript(scripts, server, { script: 'check', environment });
+      // A check that runs out of memory fails, but may still have printed how much it needs.
+      if (checkResult.exitCode !== 0) requireMemory(parseDataDescription(checkResult.stdout).memoryMiB);
+      const description = requireDataDescription(checkResult, name, workspace.node);
       const checked = { name, workspace, environment, has: description.has };
       return { description, plan: (context) => planScriptedLoad(scripts, checked, context) };
     },

@@ -40,7 +40,8 @@ export async function planRestore(deps: RunsDeps, lab: string, name: string): Pr
     const steps = await planRestoreSteps(deps, { lab, name });
     const record = requireSnapshotRecord(lab, name, (await findSnapshot(engine, lab, name)).record);
     // A snapshot that `member replace` has made holds only one node's disk, and is restored differently.
-    if (record.replaced !== undefined) return buildRestoreDiskSteps(deps, { lab, name }, record);
+    const { replaced: replacedNode, settled: healthAtSnapshot } = record;
+    if (replacedNode !== undefined) return buildRestoreDiskSteps(deps, { lab, name }, record);
     // Remove the snapshots of unfinished proofs, or a later `quorate finish` would roll the lab back to one of them.
     const proofSnapshots = (await engine.snapshots.list(lab)).filter(isProofSnapshot);
     return [
@@ -51,7 +52,7 @@ export async function planRestore(deps: RunsDeps, lab: string, name: string): Pr
         id: 'settled',
         title: 'Wait until everything works as before',
         timeout: settleTimeoutMs,
-        unmet: (view) => describeUnsettledState(record.settled, view),
+        unmet: (view) => describeUnsettledState(healthAtSnapshot, view),
         script: [],
       },
     ];
@@ -95,7 +96,7 @@ export async function planRestoreSteps(
   return buildRestoreSteps({ engine, images }, snapshot, record, inventory);
 }
 
-/** The step that removes the snapshot of a proof, even if taking it was interrupted. */
+/** Builds the step that removes the snapshot of a proof, even if taking it was interrupted. */
 export function removeProofSnapshotStep(engine: Engine, { lab, name }: SnapshotId): StepOf<'work'> {
   return {
     kind: 'work',
@@ -111,8 +112,8 @@ export function removeProofSnapshotStep(engine: Engine, { lab, name }: SnapshotI
 }
 
 /**
- * Builds the steps that set the restore marker, replace the nodes and networks, reapply the saved faults, and clear the
- * marker.
+ * Builds the steps that replace the nodes and networks, and reapply the saved faults. A marker records that they are in
+ * progress.
  */
 function buildRestoreSteps(
   { engine, images }: Pick<RunsDeps, 'engine' | 'images'>,
@@ -138,7 +139,7 @@ function buildRestoreSteps(
     networks: networksToRemove,
   };
   return [
-    markRestoreStartStep(engine, { lab, name }),
+    buildSetMarkerStep(engine, { lab, name }),
     ...(currentNodes.length === 0 ? [] : [removeNodesStep]),
     ...(networksToRemove.length === 0 ? [] : [removeNetworksStep]),
     { kind: 'networks', id: 'networks', title: 'Create the networks', timeout: 60_000, networks: record.networks },
@@ -154,14 +155,14 @@ function buildRestoreSteps(
         labels: { ...spec.labels, ...(state === 'stopped' ? { [labelKeys.idle]: 'yes' } : {}) },
       })),
     },
-    ...linkSteps({ engine, images }, lab, record.links ?? []),
-    ...faultSteps(engine, nodes),
-    markRestoreEndStep(engine, { lab, name }),
+    ...buildLinkFaultSteps({ engine, images }, lab, record.links ?? []),
+    ...buildCutAndPauseSteps(engine, nodes),
+    buildClearMarkerStep(engine, { lab, name }),
   ];
 }
 
-/** The step that sets the lab's marker, by which `quorate finish` recognises an interrupted restore. */
-function markRestoreStartStep(engine: Engine, snapshot: SnapshotId): StepOf<'work'> {
+/** Builds the step that sets the lab's restore marker, by which `quorate finish` recognises an interrupted restore. */
+function buildSetMarkerStep(engine: Engine, snapshot: SnapshotId): StepOf<'work'> {
   const line = engine.traits.lines.record('create', getSnapshotMarkerName(snapshot.lab));
   return {
     kind: 'work',
@@ -173,8 +174,7 @@ function markRestoreStartStep(engine: Engine, snapshot: SnapshotId): StepOf<'wor
   };
 }
 
-/** The step that clears the marker of {@link markRestoreStartStep}. */
-function markRestoreEndStep(engine: Engine, snapshot: SnapshotId): StepOf<'work'> {
+function buildClearMarkerStep(engine: Engine, snapshot: SnapshotId): StepOf<'work'> {
   const line = engine.traits.lines.record('remove', getSnapshotMarkerName(snapshot.lab));
   return {
     kind: 'work',
@@ -190,7 +190,7 @@ function markRestoreEndStep(engine: Engine, snapshot: SnapshotId): StepOf<'work'
  * Builds the step that reapplies the link faults which the lab had when the snapshot was taken. The current faults
  * disappear with the removed nodes.
  */
-function linkSteps(
+function buildLinkFaultSteps(
   { engine, images }: Pick<RunsDeps, 'engine' | 'images'>,
   lab: string,
   links: readonly LabLink[],
@@ -216,17 +216,17 @@ function linkSteps(
 /**
  * Builds the step that disconnects and pauses the nodes that were disconnected or paused when the snapshot was taken.
  */
-function faultSteps(engine: Engine, nodes: readonly SnapshotNodeRecord[]): readonly Step[] {
-  const faultedNodes = nodes.filter(({ state, cut }) => state === 'paused' || cut.length > 0);
+function buildCutAndPauseSteps(engine: Engine, nodes: readonly SnapshotNodeRecord[]): readonly Step[] {
+  const faultedNodes = nodes.filter(({ state, cut: cutNetworks }) => state === 'paused' || cutNetworks.length > 0);
   if (faultedNodes.length === 0) return [];
-  // The equivalent command lines, for the command history. `cut` lists the networks that a node was disconnected from.
-  // A cut is only printed for networks that are `connected`, so all are passed as such.
-  const lines = faultedNodes.flatMap(({ spec, state, cut }) => [
+  // The equivalent commands, for the command history. A disconnect command is only generated for a connected network,
+  // so each network is passed as connected.
+  const lines = faultedNodes.flatMap(({ spec, state, cut: cutNetworks }) => [
     ...fillNodeCommandTemplates(
       engine.traits.lines.actions,
       'cut',
       spec.name,
-      cut.map((network) => ({ network, address: '', connected: true })),
+      cutNetworks.map((network) => ({ network, address: '', connected: true })),
     ),
     ...(state === 'paused' ? fillNodeCommandTemplates(engine.traits.lines.actions, 'pause', spec.name) : []),
   ]);
@@ -240,9 +240,9 @@ function faultSteps(engine: Engine, nodes: readonly SnapshotNodeRecord[]): reado
       run: async () => {
         const lab = faultedNodes[0]?.spec.lab;
         const resources = await engine.list(lab);
-        const faultInjections = faultedNodes.map(async ({ spec, state, cut }) => {
+        const faultInjections = faultedNodes.map(async ({ spec, state, cut: cutNetworks }) => {
           const id = resources.nodes.find(({ node }) => node === spec.node)?.id ?? '';
-          for (const network of cut) await engine.nodes.disconnect(id, network);
+          for (const network of cutNetworks) await engine.nodes.disconnect(id, network);
           if (state === 'paused') await engine.nodes.pause(id);
         });
         await waitForAll(faultInjections);
@@ -256,11 +256,11 @@ function faultSteps(engine: Engine, nodes: readonly SnapshotNodeRecord[]): reado
  * destroyed and deployed again.
  */
 const listChangedNetworks = (
-  saved: readonly NetworkSpec[],
+  savedNetworks: readonly NetworkSpec[],
   existing: LabInventory['found']['networks'],
 ): readonly string[] =>
   existing
-    .filter(({ name, subnet }) => saved.find((one) => one.name === name)?.subnet !== subnet)
+    .filter(({ name, subnet }) => savedNetworks.find((one) => one.name === name)?.subnet !== subnet)
     .map(({ name }) => name);
 
 /**
@@ -269,13 +269,13 @@ const listChangedNetworks = (
  */
 async function refuseTakenSubnets(
   engine: Engine,
-  saved: readonly NetworkSpec[],
+  savedNetworks: readonly NetworkSpec[],
   { found }: LabInventory,
 ): Promise<void> {
   const foreignSubnets = (await engine.networks.subnets()).filter(
     ({ name }) => !found.networks.some((network) => network.name === name),
   );
-  for (const { subnet } of saved) {
+  for (const { subnet } of savedNetworks) {
     const conflicting = foreignSubnets.find((other) => overlapsAnySubnet(subnet, [other.subnet]));
     if (conflicting === undefined) continue;
     throw new LabError(

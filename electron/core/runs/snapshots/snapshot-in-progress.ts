@@ -13,11 +13,10 @@ export async function findSnapshotInProgress(
 ): Promise<SnapshotInProgress | null> {
   for (const { name, underWay, record } of await engine.snapshots.list(lab, { onlyRecords: true })) {
     if (underWay !== 'take') continue;
-    // `taker` is the process that takes the snapshot. `proof` is set if it does so for a proof, rather than in a
-    // snapshot run.
-    const { taker, proof } = parseSnapshotRecord(record) ?? {};
-    if (taker !== undefined && isOwnerRunning(taker))
-      return { name, since: taker.at, isOwnRun: taker.pid === process.pid && proof === undefined };
+    const { taker: takingProcess, proof } = parseSnapshotRecord(record) ?? {};
+    const isForProof = proof !== undefined;
+    if (takingProcess !== undefined && isOwnerRunning(takingProcess))
+      return { name, since: takingProcess.at, isOwnRun: takingProcess.pid === process.pid && !isForProof };
   }
   return null;
 }

@@ -6,7 +6,7 @@ import { waitForAll } from '../../../lib/wait-for-all.ts';
 import type { EngineCallRecorder } from '../../../core/steps/step.ts';
 import type { TrialRecord } from '../open-trials.ts';
 
-/** A node's current state, and a way to kill, pause, disconnect or restore it. */
+/** A node's current state, and a way to apply an action to it, such as `kill` or `reconnect`. */
 export interface BreakableNode extends Pick<NodeView, 'state'> {
   readonly cut: boolean;
   act(action: NodeAction, onCommand: EngineCallRecorder): Promise<void>;
@@ -21,8 +21,8 @@ export interface BreakableLab {
 }
 
 /**
- * `broken`: the nodes that the trial has broken. `links`: the link faults from before the trial, or null until the
- * trial prepares a link fault.
+ * The nodes that the trial has broken, and the link faults from before the trial. `links` is null until the trial
+ * prepares a link fault.
  */
 type RecordedFaults = Pick<TrialRecord, 'broken' | 'links'>;
 
@@ -48,8 +48,9 @@ export class TrialFaults {
 
   /** Whether {@link end} has any fault to check. */
   get hasRecordedFaults(): boolean {
-    const { broken, links } = this.store.record;
-    return broken.length > 0 || links !== null || this.#undos.length > 0;
+    const { broken: brokenNodes, links: originalLinks } = this.store.record;
+    const hasPreparedLinkFault = originalLinks !== null;
+    return brokenNodes.length > 0 || hasPreparedLinkFault || this.#undos.length > 0;
   }
 
   /**
@@ -58,8 +59,8 @@ export class TrialFaults {
    * @throws LabError
    */
   async prepareNodeFault(node: string): Promise<BreakableNode> {
-    const { broken } = this.store.record;
-    if (!broken.includes(node)) await this.store.updateRecord({ broken: [...broken, node] });
+    const { broken: brokenNodes } = this.store.record;
+    if (!brokenNodes.includes(node)) await this.store.updateRecord({ broken: [...brokenNodes, node] });
     const target = await this.lab.node(node);
     if (target === null) throw new LabError('engine/not-found', `${node} does not exist.`);
     return target;
@@ -93,8 +94,8 @@ export class TrialFaults {
 
   /** Restores the link faults from before the trial, except those that have expired. */
   async heal(onCommand = ignoreCommand): Promise<void> {
-    const links = this.store.record.links?.filter(({ until }) => until === undefined || until > Date.now());
-    if (links !== undefined) await this.lab.putLinks(links, onCommand);
+    const unexpiredLinks = this.store.record.links?.filter(({ until }) => until === undefined || until > Date.now());
+    if (unexpiredLinks !== undefined) await this.lab.putLinks(unexpiredLinks, onCommand);
   }
 
   /** Ends all faults. @throws LabError of the first that failed, after all were tried */
@@ -103,12 +104,12 @@ export class TrialFaults {
     // Heal the links first, because a node that starts has its link faults applied again.
     await Promise.allSettled([healing]);
     // `healing` is awaited again, so that its failure is thrown only after the nodes were tried.
-    await waitForAll([healing, ...this.store.record.broken.map((node) => this.#bringBack(node, onCommand))]);
+    await waitForAll([healing, ...this.store.record.broken.map((node) => this.#reviveNode(node, onCommand))]);
     for (let undo = this.#undos.pop(); undo !== undefined; undo = this.#undos.pop()) await undo();
   }
 
   /** Resumes, reconnects or starts a node, as its current state requires. */
-  async #bringBack(name: string, onCommand: EngineCallRecorder): Promise<void> {
+  async #reviveNode(name: string, onCommand: EngineCallRecorder): Promise<void> {
     const node = await this.lab.node(name);
     if (node === null) return;
     if (node.state === 'paused') await node.act('resume', onCommand);

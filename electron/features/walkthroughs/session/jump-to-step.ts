@@ -19,19 +19,19 @@ type ChangeClient = Pick<BackendClient, 'call' | 'subscribe'>;
  */
 export async function jumpToStep(
   session: WalkthroughSession,
-  target: number,
+  targetStep: number,
   client: ChangeClient,
   signal: AbortSignal,
 ): Promise<void> {
   const { steps } = session.walkthrough;
-  if (steps[target] === undefined)
-    throw new LabError('input/invalid', `There is no step ${target + 1}.`, { field: 'step' });
+  if (steps[targetStep] === undefined)
+    throw new LabError('input/invalid', `There is no step ${targetStep + 1}.`, { field: 'step' });
   await session.runOperation('jump', async (reportProgress) => {
     const { snapshots } = session;
     await snapshots.refresh();
-    const snapshotStep = steps.findLastIndex((_, index) => index <= target && snapshots.has(index));
+    const snapshotStep = steps.findLastIndex((_, index) => index <= targetStep && snapshots.has(index));
     // A step that deploys a new lab does not depend on earlier steps, so the replay can start there.
-    const deployStep = steps.findLastIndex((step, index) => index < target && listReplacementLabs(step).length > 0);
+    const deployStep = steps.findLastIndex((step, index) => index < targetStep && listReplacementLabs(step).length > 0);
     const firstReplayedStep = Math.max(0, snapshotStep, deployStep);
     // Forget the outcomes of the replayed commands, and the nodes that their variables such as `$leader` stood for.
     session.commands.forgetFrom(firstReplayedStep);
@@ -47,20 +47,20 @@ export async function jumpToStep(
       reportProgress(`Checking the start of step ${snapshotStep + 1}`);
       await snapshots.verify(snapshotStep, signal);
     }
-    for (let index = firstReplayedStep; index < target; index += 1)
-      await playStep(index, session, client, signal, (line, runId) =>
+    for (let index = firstReplayedStep; index < targetStep; index += 1)
+      await replayStep(index, session, client, signal, (line, runId) =>
         reportProgress(`Step ${index + 1}: ${line}`, runId),
       );
-    if (snapshotStep !== target && snapshots.canSave(target)) {
-      reportProgress(`Saving the start of step ${target + 1}`);
-      await snapshots.take(target, signal);
+    if (snapshotStep !== targetStep && snapshots.canSave(targetStep)) {
+      reportProgress(`Saving the start of step ${targetStep + 1}`);
+      await snapshots.take(targetStep, signal);
     }
-    session.show(target);
+    session.show(targetStep);
   });
 }
 
-/** Replays a step. Each of its tasks is a group of commands, which are run, and of checks, which are then awaited. */
-async function playStep(
+/** Replays a step. For each of its tasks, it runs the commands and then waits for the checks. */
+async function replayStep(
   index: number,
   session: WalkthroughSession,
   client: ChangeClient,

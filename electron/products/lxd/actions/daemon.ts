@@ -24,9 +24,9 @@ export const killDaemon = (dialect: LxdDialect, node: string): readonly NodeComm
   on(node, 'pkill', '-KILL', '-x', dialect.daemon),
 ];
 
-/** Builds the commands that kill the daemon if `kill` is set, and otherwise stop it gracefully. */
-export const stopOrKillDaemon = (dialect: LxdDialect, node: string, kill: boolean): readonly NodeCommand[] =>
-  kill ? killDaemon(dialect, node) : stopDaemon(dialect, node);
+/** Builds the commands that kill the daemon, or stop it gracefully. */
+export const stopOrKillDaemon = (dialect: LxdDialect, node: string, shouldKill: boolean): readonly NodeCommand[] =>
+  shouldKill ? killDaemon(dialect, node) : stopDaemon(dialect, node);
 
 /** Builds the command that starts a stopped or killed daemon. */
 export const startLxdDaemon = (dialect: LxdDialect, node: string): readonly NodeCommand[] => [
@@ -42,17 +42,17 @@ export const killAndRestartDaemon = ({ service }: LxdDialect, node: string): rea
   on(node, 'sv', '-w', '30', 'up', service),
 ];
 
-const isServing = (lab: NodeActionRequest): boolean => listNodesServingApi(lab.view).includes(lab.node);
+const isApiServing = (request: NodeActionRequest): boolean => listNodesServingApi(request.view).includes(request.node);
 
 /**
- * Whether the node's replica of the database responds. It does even without quorum, when the running daemon serves no
+ * Whether the node's replica of the database responds. Without quorum it still responds, although the daemon serves no
  * API requests.
  */
-const isListening = (lab: NodeActionRequest): boolean =>
-  findDqliteDatabase(lab.view)?.replicas.some(({ node, answers }) => node === lab.node && answers) === true;
+const isReplicaResponding = (request: NodeActionRequest): boolean =>
+  findDqliteDatabase(request.view)?.replicas.some(({ node, answers }) => node === request.node && answers) === true;
 
-const isRunning = (lab: NodeActionRequest): boolean =>
-  lab.found.nodes.some(({ node, state }) => node === lab.node && state === 'running');
+const isNodeRunning = (request: NodeActionRequest): boolean =>
+  request.found.nodes.some(({ node, state }) => node === request.node && state === 'running');
 
 /**
  * Returns the actions that stop and start the LXD or Incus daemon of a running node, as `systemctl` would on a real
@@ -77,13 +77,13 @@ export function daemonActions(dialect: LxdDialect): readonly RecipeAction[] {
           },
         ],
       },
-      hasNothingToDo: (lab) => !isServing(lab) && !isListening(lab),
-      plan: (lab) => {
-        const { node } = lab;
-        const kill = lab.settings.kill === true;
+      hasNothingToDo: (request) => !isApiServing(request) && !isReplicaResponding(request),
+      plan: (request) => {
+        const { node } = request;
+        const shouldKill = request.settings.kill === true;
         return [
-          commandsStep('stop', `${kill ? 'Kill' : 'Stop'} the daemon of ${node}`, [
-            stopOrKillDaemon(dialect, node, kill),
+          commandsStep('stop', `${shouldKill ? 'Kill' : 'Stop'} the daemon of ${node}`, [
+            stopOrKillDaemon(dialect, node, shouldKill),
           ]),
         ];
       },
@@ -97,9 +97,9 @@ export function daemonActions(dialect: LxdDialect): readonly RecipeAction[] {
         repairs: 'server',
         parameters: [],
       },
-      hasNothingToDo: (lab) => isServing(lab) || isListening(lab) || !isRunning(lab),
-      plan: (lab) => {
-        const { node } = lab;
+      hasNothingToDo: (request) => isApiServing(request) || isReplicaResponding(request) || !isNodeRunning(request),
+      plan: (request) => {
+        const { node } = request;
         return [
           commandsStep(
             'start',

@@ -12,28 +12,23 @@ import { activeBackupDatabases } from './commands.ts';
 import { buildServerStartChain, activeBackupNodeKind, type ActiveNodeByDatabase } from './deploy.ts';
 import { activeBackupReplicaComparer } from './replica-comparer.ts';
 import { activeBackupHealthStep } from './health-step.ts';
-import {
-  listActiveNodes,
-  getActiveNode,
-  getActiveBackupNodes as placesOf,
-  requireActiveBackupView,
-} from './server-state.ts';
+import { listActiveNodes, getActiveNode, getActiveBackupNodes, requireActiveBackupView } from './server-state.ts';
 import type { RemovalRequest } from '../../../core/recipes/lab.ts';
 
 /** Plans the addition of a node to an active-backup lab. Its servers start as backups of the active ones. */
 export function planActiveBackupAddNode(lab: LabContext & { readonly node: string }): readonly Step[] {
   const { request, subnets, image, node } = lab;
-  const active = getActiveNodeAddresses(requireActiveBackupView(lab), subnets);
-  const added = placesOf([node], subnets);
+  const activeNodes = getActiveNodeAddresses(requireActiveBackupView(lab), subnets);
+  const addedNodes = getActiveBackupNodes([node], subnets);
   return [
-    nodesStep(request, added, activeBackupNodeKind(image)),
+    nodesStep(request, addedNodes, activeBackupNodeKind(image)),
     commandsStep(
       `join:${node}`,
       `Start the servers of ${node} as backups`,
-      added.map((labNode) => buildServerStartChain(labNode, active)),
+      addedNodes.map((labNode) => buildServerStartChain(labNode, activeNodes)),
     ),
     // Wait only for the new node, so that another, broken backup does not make the join fail.
-    activeBackupHealthStep(added),
+    activeBackupHealthStep(addedNodes),
   ];
 }
 
@@ -89,7 +84,7 @@ function planWriteLossGuard(lab: Removal, view: LabView): readonly Step[] {
  * @throws LabError 'input/invalid' if a database has no active server, or more than one
  */
 export function getActiveNodeAddresses(view: LabView, subnets: LabSubnets): ActiveNodeByDatabase {
-  const [nb, sb] = placesOf(
+  const [nb, sb] = getActiveBackupNodes(
     activeBackupDatabases.map((database) => getActiveNode(view, database)),
     subnets,
   );

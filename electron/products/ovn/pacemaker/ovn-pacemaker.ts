@@ -33,6 +33,9 @@ import { pacemakerTroubles } from './troubles/troubles.ts';
 import { pacemakerRecoverAction } from './actions/recover.ts';
 import { ovsdbDisk } from '../disk.ts';
 
+/** Placeholders for the subnets that a lab does not have. */
+const unknownSubnets = { mgmt: '', underlay: '' };
+
 const info: Omit<RecipeInfo, 'actions'> = {
   kind: 'ovn-pacemaker',
   title: 'OVN on Pacemaker',
@@ -90,14 +93,15 @@ const info: Omit<RecipeInfo, 'actions'> = {
  */
 const canary: CanarySpec = {
   database: northbound.id,
-  client: (from) => {
-    const settings = getPacemakerSettings(from.request);
+  client: (clientContext) => {
+    const settings = getPacemakerSettings(clientContext.request);
     const address = formatMasterRemotes(
-      getMasterIp({ mgmt: '', underlay: '', ...from.subnets }, settings),
+      getMasterIp({ ...unknownSubnets, ...clientContext.subnets }, settings),
       settings,
     ).nb;
-    const tls = from.request.settings['nb_master_protocol'] === 'ssl' ? getPacemakerTlsFiles(from.node) : null;
-    return createNorthboundClient(from, tls, { address });
+    const tls =
+      clientContext.request.settings['nb_master_protocol'] === 'ssl' ? getPacemakerTlsFiles(clientContext.node) : null;
+    return createNorthboundClient(clientContext, tls, { address });
   },
   workloads: ovnDrillWorkloads,
   getClientRoute: (request) => (hasBalancer(request) ? 'haproxy' : 'vip'),
@@ -108,12 +112,12 @@ const canary: CanarySpec = {
 const watchCluster: OpenWatch = (lab) =>
   watchPacemaker(lab, {
     resource: ovndbResource,
-    openDatabaseWatch: (inner) =>
-      watchOvn(inner, {
+    openDatabaseWatch: (innerLab) =>
+      watchOvn(innerLab, {
         ...ovnSources,
-        databases: ovnSources.databases.map((one) => ({
-          ...one,
-          ports: syncPorts(getPacemakerSettings(lab.request)[one.id === 'sb' ? 'sbPort' : 'nbPort']),
+        databases: ovnSources.databases.map((database) => ({
+          ...database,
+          ports: syncPorts(getPacemakerSettings(lab.request)[database.id === 'sb' ? 'sbPort' : 'nbPort']),
         })),
         northd: {
           ...ovnSources.northd,
@@ -124,7 +128,7 @@ const watchCluster: OpenWatch = (lab) =>
   });
 
 /** Observes the load balancer and the cluster behind it. */
-const watchBalanced: OpenWatch = (lab) =>
+const watchBalancerAndCluster: OpenWatch = (lab) =>
   watchBalancer(lab, {
     node: balancerNode,
     backends: haproxyBackends,
@@ -161,6 +165,8 @@ export const ovnPacemaker = defineRecipe({
   data: northboundData({ idleMiB: 190 }),
   createComparer: ({ request }) => createPacemakerComparer(request.name),
   listDocuments: ({ request, subnets, found }) =>
-    balancerDocuments(request, getPacemakerSettings(request), { mgmt: '', underlay: '', ...subnets }, found),
-  observe: observeWith((lab) => watchPacemakerClients(lab, hasBalancer(lab.request) ? watchBalanced : watchCluster)),
+    balancerDocuments(request, getPacemakerSettings(request), { ...unknownSubnets, ...subnets }, found),
+  observe: observeWith((lab) =>
+    watchPacemakerClients(lab, hasBalancer(lab.request) ? watchBalancerAndCluster : watchCluster),
+  ),
 });

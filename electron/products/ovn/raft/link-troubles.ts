@@ -25,9 +25,8 @@ const oneTunnelDown: TroubleClaim = {
 
 /**
  * Troubles of the Raft recipe with partitions and slow links. They check the headline, and the effect of a membership
- * change in that state. In each, `stage` causes the fault, `headline` and `claims` are the expected result, and
- * `sequel` lists further checks. Nodes are named by their role in the Northbound: `leader`, and the two followers
- * `follower` and `other`.
+ * change in that state. Nodes are named by their role in the Northbound: `leader`, and the two followers `follower` and
+ * `other`.
  */
 export const ovnRaftLinkTroubles: readonly Trouble[] = [
   exactTrouble({
@@ -36,6 +35,7 @@ export const ovnRaftLinkTroubles: readonly Trouble[] = [
     stage: [cutLinks('follower', 'other', { port: 6643 })],
     headline: 'Can lose only',
     claims: [canLose('followers')],
+    // Tests the headline: after the leader is killed, writes must fail.
     sequel: [{ kill: 'leader', survives: false }],
   }),
   exactTrouble({
@@ -51,6 +51,7 @@ export const ovnRaftLinkTroubles: readonly Trouble[] = [
     stage: [{ ...cutLinks('followers', 'leader'), oneWay: true }],
     headline: 'Cannot lose another node',
     sequel: [
+      // Writes must succeed on the followers, and fail on the leader.
       { writeOn: ['followers'], failOn: ['leader'] },
       { on: 'all', remedy: 'add-member', refused: 'while links are cut' },
       { on: 'leader', remedy: 'remove-member', refused: 'keep it from a quorum' },

@@ -30,17 +30,18 @@ export function listCapturePoints(
   const isRepliedByRouter =
     protocol === 'icmp' &&
     (to?.kind === 'router' || (hops.at(-1)?.kind === 'router' && hops.at(-1)?.state === 'passed'));
-  // A router has no interface to capture on, so a ping to it is awaited as the reply at the sender's own port.
-  const switchPorts = [...indexPortsByName(network).values()].flatMap((one) =>
-    one.kind === 'switch' ? [one.port] : [],
+  const switchPorts = [...indexPortsByName(network).values()].flatMap((entry) =>
+    entry.kind === 'switch' ? [entry.port] : [],
   );
-  const receivers = switchPorts.filter(
+  const possibleDestinations = [destination, ...translatedAddresses];
+  // A router has no interface to capture on, so a ping to it is awaited as the reply at the sender's own port.
+  const receivingPorts = switchPorts.filter(
     ({ name, ips }) =>
       (isRepliedByRouter && name === from.port.name) ||
-      ips.some((ip) => [destination, ...translatedAddresses].some((one) => isInSubnet(one, ip))),
+      ips.some((ip) => possibleDestinations.some((candidate) => isInSubnet(candidate, ip))),
   );
-  if (receivers.length === 0) return runningNodes.map((node) => ({ node, spot: { address: destination } }));
-  return receivers.flatMap(({ name, boundTo }) =>
+  if (receivingPorts.length === 0) return runningNodes.map((node) => ({ node, spot: { address: destination } }));
+  return receivingPorts.flatMap(({ name, boundTo }) =>
     runningNodes.filter(({ node }) => node === boundTo?.node).map((node) => ({ node, spot: { port: name } })),
   );
 }

@@ -26,26 +26,25 @@ const port = 5432;
 const commandTimeoutMs = 5000;
 
 /**
- * How long after the initial poll a view may wait for the stall detection, which finds a server that has hung from the
- * beginning.
+ * How long after the initial poll views are held back, so that the first view already shows a server that was stalled
+ * from the beginning.
  */
 const initialStallWaitMs = 6000;
 
 /**
  * How long a server must make no progress before it counts as stalled. A working standby confirms a write within
- * milliseconds, but a slow link must not count as a broken one. A primary has already missed its response timeout
- * before this time begins.
+ * milliseconds, but a slow link must not count as a broken one. The primary's threshold is shorter, because it only
+ * starts after a query has timed out.
  */
 const stallThresholdMs = { standby: 4000, primary: 2000 };
 
 /**
  * Starts observing a PostgreSQL primary and its standbys: polls each server, probes it as a client, and derives the
- * database view and the warnings. In the result, `react` records since when the lab has had no primary, and `current`
- * builds the present view. `hasPersisted(name, ms)` says whether the condition with that name has held for that long.
+ * database view and the warnings.
  */
 export function watchPostgres(
   lab: ObservedLab,
-  subject: PostgresSubject,
+  identity: PostgresSubject,
   clients: PostgresClientProfile,
 ): ProductWatch {
   const { nodes } = lab;
@@ -58,8 +57,8 @@ export function watchPostgres(
   const applyClientProbes = shouldSetUpServers(lab.request) ? watchPostgresClients(lab, clients) : null;
   const stallDebouncer = new ProblemDebouncer(lab.reportChange);
   lab.add({
-    // While `waiting` is true, views wait for the stall detection. That is limited in time, because a busy standby is
-    // always behind, each time at a new position.
+    // Holds back views while a stall is suspected, but only at the start: a busy standby is always behind, so it would
+    // hold them back for ever.
     get waiting() {
       return stallDebouncer.waiting && lab.settledFor() < initialStallWaitMs;
     },
@@ -74,21 +73,25 @@ export function watchPostgres(
 
   // Each call is one round of the stall detection, which forgets the conditions that the round no longer reports.
   const collectServerFacts = () =>
-    stallDebouncer.round(lab.now(), (hasPersisted) => withStalls(readServerFacts(sources), addressBook, hasPersisted));
+    stallDebouncer.round(lab.now(), (hasStallPersisted) =>
+      withStalls(readServerFacts(sources), addressBook, hasStallPersisted),
+    );
 
   const buildDatabaseView = (facts: readonly PostgresServerFacts[]): DatabaseView => {
     const { since } = leaderlessTimer;
     const waitingPrimaries = listWaitingPrimaries(facts, addressBook);
     const database = {
-      ...subject,
+      ...identity,
       ...streamingReplication,
       ports: { peers: port, clients: port },
       electionTimer: null,
       linkCommands: replicationLinkCommands,
       ...assessCommits(facts, addressBook),
       ...(since === null ? {} : { leaderlessSince: since }),
-      replicas: buildPostgresReplicas(facts, addressBook).map((one): Replica =>
-        waitingPrimaries.includes(one.node) ? { ...one, commitsWait: true, status: 'commits wait for a standby' } : one,
+      replicas: buildPostgresReplicas(facts, addressBook).map((replica): Replica =>
+        waitingPrimaries.includes(replica.node)
+          ? { ...replica, commitsWait: true, status: 'commits wait for a standby' }
+          : replica,
       ),
     };
     return markLinks(database, lab.links);
@@ -104,7 +107,9 @@ export function watchPostgres(
     react: () => {
       const { state } = getQuorum(buildDatabaseView(collectServerFacts()));
       // If no server responds, it is unknown whether there is a primary.
-      if (state !== 'unknown') leaderlessTimer.record(state !== 'no-leader', lab.now());
+      if (state === 'unknown') return;
+      const hasPrimary = state !== 'no-leader';
+      leaderlessTimer.record(hasPrimary, lab.now());
     },
     current: (hasPersisted) => {
       const servers = collectServerFacts();
@@ -157,23 +162,19 @@ export function withStalls(
   const isStalled = ({ node, answers, absence, report, startsAsPrimary, refusal }: PostgresServerFacts) => {
     // A server that only locks out the superuser may still serve clients.
     if (node.state !== 'running' || /pg_hba\.conf|authentication failed/.test(refusal ?? '')) return false;
-    const isPrimary = startsAsPrimary ?? report?.recovery === false;
+    const isOutOfRecovery = report?.recovery === false;
+    const isPrimary = startsAsPrimary ?? isOutOfRecovery;
     if (isPrimary) return !answers && absence === 'unknown' && hasPersisted(node.name, stallThresholdMs.primary);
     if (report === null) return false;
-    // The standby itself reports that it has received nothing for too long.
     if (answers && report.isDeaf) return true;
     // A standby can have several entries: after a restart, the primary lists the old connection beside the new one.
     const connections = reportedConnections.filter(
       ({ address, state }) => address !== null && state !== 'backup' && nodeAt(address) === node.name,
     );
-    // `behindAt` is the last confirmed position of a standby that is behind. It is part of the condition's name, so any
-    // progress restarts the timer.
+    // The confirmed positions are part of the key of the timer, so any progress restarts it.
     const positions = connections.map(({ behindAt }) => behindAt);
-    return (
-      connections.length > 0 &&
-      positions.every((one) => one != null) &&
-      hasPersisted(`${node.name} ${positions.join()}`, stallThresholdMs.standby)
-    );
+    const isBehind = connections.length > 0 && positions.every((position) => position != null);
+    return isBehind && hasPersisted(`${node.name} ${positions.join()}`, stallThresholdMs.standby);
   };
   return servers.map((facts) => (isStalled(facts) ? { ...facts, isStalled: true } : facts));
 }

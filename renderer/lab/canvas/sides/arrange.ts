@@ -3,19 +3,18 @@ import { formBox, listAllowedForms, getMinFormWidth, getFormGap, type NodeForm, 
 import type { CanvasLayout, WorldPoint, PartitionZone } from '../layout.ts';
 import type { PartitionPicture } from './partition-picture.ts';
 
-/**
- * Spacing in CSS pixels. A zone is the framed area of one side of a partition, or the area of the nodes between the
- * sides.
- */
+/** Spacing in CSS pixels. */
 const spacing = { outerMargin: 16, gapBetweenSides: 56, titleHeight: 40, minSideWidth: 190 };
 
-/** The height of a side's footer, which says what a client can do there: with the reasons (`whole`), and without. */
+/** The height of a side's footer, which says what a client can do there and, if there is room, why. */
 export const sideFooterHeights = { whole: 116, short: 72 };
 
 /** The distance between two rows, for each form in which nodes are drawn. */
 const rowPitch: Readonly<Record<NodeForm, number>> = { card: 132, small: 96, tile: 36, cell: 24 };
-/** The free width beside the nodes of a zone. */
+/** The free width between the nodes and the left or right edge of their area. */
 const inset: Readonly<Record<NodeForm, number>> = { card: 28, small: 20, tile: 16, cell: 16 };
+
+const getNarrowestWidth = (form: NodeForm) => Math.min(formBox[form].width, Math.max(getMinFormWidth(form), 14));
 
 /**
  * Lays out the nodes to depict a network partition, as separate sides or as a ring. The layout fills the screen at a
@@ -23,18 +22,19 @@ const inset: Readonly<Record<NodeForm, number>> = { card: 28, small: 20, tile: 1
  * width. Returns null if even the smallest form (`cell`, only an icon) does not fit.
  */
 export function layoutPartition(picture: PartitionPicture, screen: BoxSize): CanvasLayout | null {
-  const count = picture.bridgeNodes.length + (picture.kind === 'ring' ? picture.members : picture.groups.flat()).length;
-  for (const form of listAllowedForms(count))
-    for (const width of [formBox[form].width, Math.min(formBox[form].width, Math.max(getMinFormWidth(form), 14))]) {
+  const nodeCount =
+    picture.bridgeNodes.length + (picture.kind === 'ring' ? picture.members : picture.groups.flat()).length;
+  for (const form of listAllowedForms(nodeCount))
+    for (const width of [formBox[form].width, getNarrowestWidth(form)]) {
       const box = { width, height: formBox[form].height };
-      const placed =
+      const placement =
         picture.kind === 'ring' ? placeRing(picture, box, form, screen) : placeSides(picture, box, form, screen);
-      if (placed === null) continue;
+      if (placement === null) continue;
       const pitch = { width: width + Math.max(getFormGap(form), form === 'cell' ? 10 : 0), height: rowPitch[form] };
-      const rows = [...new Set([...placed.positions.values()].map(({ y }) => y))].sort((a, b) => a - b);
+      const rowYs = [...new Set([...placement.positions.values()].map(({ y }) => y))].sort((a, b) => a - b);
       const bounds = { x: 0, y: 0, ...screen };
       return {
-        ...placed,
+        ...placement,
         baseForm: form,
         nodeSize: box,
         pitch,
@@ -42,20 +42,23 @@ export function layoutPartition(picture: PartitionPicture, screen: BoxSize): Can
         hasTunnelArcs: false,
         hasLowerLayer: false,
         columns: 1,
-        rows,
+        rows: rowYs,
         bounds,
       };
     }
   return null;
 }
 
-/** The centres of the nodes, and the zones around them. A ring has no zones. */
+/**
+ * The centres of the nodes, and the zones: the framed areas of the sides and of the bridge nodes, which reach both
+ * sides. A ring has no zones.
+ */
 interface Placement {
   readonly positions: ReadonlyMap<string, WorldPoint>;
   readonly zones: readonly PartitionZone[];
 }
 
-/** Places each side in its own zone, with the nodes that reach both in between. Returns null if they do not fit. */
+/** Places each side in its own zone, with the bridge nodes between the first two. Returns null if they do not fit. */
 function placeSides(
   { groups, bridgeNodes }: Extract<PartitionPicture, { kind: 'sides' }>,
   box: BoxSize,
@@ -75,25 +78,26 @@ function placeSides(
     nodes,
   }));
   if (bridgeNodes.length > 0) zoneContents.splice(1, 0, { side: null, nodes: bridgeNodes });
-  const sizedZones = zoneContents.map((part) => {
-    const columns = Math.ceil(part.nodes.length / maxRows);
+  const sizedZones = zoneContents.map((zone) => {
+    const columns = Math.ceil(zone.nodes.length / maxRows);
     const width = (columns - 1) * columnPitch + box.width + 2 * inset[form];
-    return { ...part, columns, width: Math.max(width, part.side === null ? 96 : spacing.minSideWidth) };
+    return { ...zone, columns, width: Math.max(width, zone.side === null ? 96 : spacing.minSideWidth) };
   });
-  // The zone of the nodes in between replaces the gap between the first two sides.
+  // The zone of the bridge nodes replaces the gap between the first two sides.
   const totalGapWidth = (groups.length - (bridgeNodes.length > 0 ? 2 : 1)) * spacing.gapBetweenSides;
   const spareWidth =
     screen.width - 2 * spacing.outerMargin - totalGapWidth - sizedZones.reduce((sum, { width }) => sum + width, 0);
   if (spareWidth < 0) return null;
 
   const positions = new Map<string, WorldPoint>();
-  let right = spacing.outerMargin;
-  const zones = sizedZones.map(({ side, nodes, columns, width }, at): PartitionZone => {
-    const previousSide = sizedZones[at - 1]?.side ?? null;
+  let previousRight = spacing.outerMargin;
+  const zones = sizedZones.map(({ side, nodes, columns, width }, zoneIndex): PartitionZone => {
+    const previousSide = sizedZones[zoneIndex - 1]?.side ?? null;
     const needsGap = side !== null && previousSide !== null;
-    const left = right + (needsGap ? spacing.gapBetweenSides : 0);
+    const left = previousRight + (needsGap ? spacing.gapBetweenSides : 0);
     // The sides share the spare width equally.
-    right = left + width + (side === null ? 0 : Math.floor(spareWidth / groups.length));
+    const right = left + width + (side === null ? 0 : Math.floor(spareWidth / groups.length));
+    previousRight = right;
     const rows = Math.ceil(nodes.length / columns);
     const rowStep = Math.min(rowPitch[form] * 1.3, innerHeight / rows);
     nodes.forEach((name, index) => {
@@ -109,7 +113,7 @@ function placeSides(
 }
 
 /**
- * Places the members on an ellipse below the title, with the other nodes in its centre. Returns null if they do not
+ * Places the members on an ellipse below the title, with the bridge nodes in its centre. Returns null if they do not
  * fit.
  */
 function placeRing(
@@ -135,9 +139,9 @@ function placeRing(
   );
   // Keep a gap between neighbours, so that the links between them are visible.
   const gap = form === 'cell' ? 0 : 16;
-  const rects = [...positions.values()].map((at) =>
-    getCentredRect(at, { width: box.width + gap, height: box.height + gap }),
+  const rects = [...positions.values()].map((position) =>
+    getCentredRect(position, { width: box.width + gap, height: box.height + gap }),
   );
-  const isCrowded = rects.some((one, at) => rects.slice(0, at).some((other) => isOverlapping(one, other)));
+  const isCrowded = rects.some((rect, index) => rects.slice(0, index).some((other) => isOverlapping(rect, other)));
   return radiusY <= 0 || isCrowded ? null : { positions, zones: [] };
 }

@@ -7,11 +7,11 @@ import { getLastOutputLines } from '../../scripted/last-lines.ts';
 /** The time after which a status counts as unknown. */
 const statusTimeoutMs = 3000;
 
-/** The result of one run of a recipe's status script. */
+/** The result of running a recipe's status script. */
 export interface StatusRun {
   /** The role that the script printed. Null if it printed no valid line. */
   readonly role: string | null;
-  /** The result for a check, e.g. `role leader`, or why there is no valid line. */
+  /** What happened, as a check reports it: e.g. `role leader`, or why there is no valid line. */
   readonly summary: string;
   /** The printed fields that this kind of database does not use. */
   readonly ignored: readonly string[];
@@ -29,18 +29,18 @@ export async function runStatusScript(
   node: string,
 ): Promise<StatusRun> {
   const { status = '', user = null } = database;
-  const run = () => lab.run(node, { text: status, user, kind: 'node' }, statusTimeoutMs);
-  const first = await run();
-  const { exitCode, stdout, stderr, timedOut } = first.timedOut ? await run() : first;
-  const printed = { ignored: [], stdout: getLastOutputLines(stdout), stderr: getLastOutputLines(stderr) };
-  if (timedOut) return { role: null, summary: `no line within ${statusTimeoutMs / 1000} s`, ...printed };
-  if (exitCode !== 0) return { role: null, summary: `exit code ${exitCode}`, ...printed };
+  const runOnce = () => lab.run(node, { text: status, user, kind: 'node' }, statusTimeoutMs);
+  const firstAttempt = await runOnce();
+  const { exitCode, stdout, stderr, timedOut } = firstAttempt.timedOut ? await runOnce() : firstAttempt;
+  const output = { ignored: [], stdout: getLastOutputLines(stdout), stderr: getLastOutputLines(stderr) };
+  if (timedOut) return { role: null, summary: `no line within ${statusTimeoutMs / 1000} s`, ...output };
+  if (exitCode !== 0) return { role: null, summary: `exit code ${exitCode}`, ...output };
   const parsed = parseStatusLine(stdout);
-  if ('problem' in parsed) return { role: null, summary: `it ${parsed.problem}`, ...printed };
+  if ('problem' in parsed) return { role: null, summary: `it ${parsed.problem}`, ...output };
   return {
     role: parsed.status.role,
     summary: `role ${parsed.status.role}`,
-    ...printed,
+    ...output,
     ignored: listIgnoredFields(database, parsed.status),
   };
 }
@@ -58,31 +58,30 @@ export const listUnresponsiveServers = ({ view }: TestedLab): readonly string[] 
 /**
  * Returns a warning check for each database whose status script currently fails on a running node, since the script has
  * to work in a broken lab too.
- * @param except nodes to leave out
  */
 export async function checkFailingStatusScripts(
   recipe: RecipeUnderTest,
   lab: TestedLab,
-  except: readonly string[] = [],
+  excludedNodes: readonly string[] = [],
 ): Promise<readonly CaseCheck[]> {
   const checks: CaseCheck[] = [];
   for (const database of recipe.databases.filter(({ status }) => status !== undefined)) {
     const { replicas = [] } = lab.view.databases.find(({ id }) => id === database.id) ?? {};
     const isRunning = (node: string) => lab.view.nodes.some(({ name, state }) => name === node && state === 'running');
-    const unresponsive = replicas.find(
-      ({ kind, node }) => kind === 'unknown' && isRunning(node) && !except.includes(node),
+    const unresponsiveReplica = replicas.find(
+      ({ kind, node }) => kind === 'unknown' && isRunning(node) && !excludedNodes.includes(node),
     );
-    if (unresponsive === undefined) continue;
-    const run = await runStatusScript(lab, database, unresponsive.node);
-    const hasValidLine = run.role !== null;
+    if (unresponsiveReplica === undefined) continue;
+    const scriptResult = await runStatusScript(lab, database, unresponsiveReplica.node);
+    const hasValidLine = scriptResult.role !== null;
     if (hasValidLine) continue;
-    const what = `status of ${database.id} on ${unresponsive.node}`;
+    const what = `status of ${database.id} on ${unresponsiveReplica.node}`;
     checks.push({
       what,
       claimed: 'a valid line',
-      happened: run.summary,
+      happened: scriptResult.summary,
       result: 'warning',
-      details: formatStatusOutput(run),
+      details: formatStatusOutput(scriptResult),
     });
   }
   return checks;
