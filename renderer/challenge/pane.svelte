@@ -73,13 +73,13 @@
 <PaneFrame
   name={text.pane}
   region="challenge"
-  place={text.place(view.level, view.seed)}
+  overline={text.place(view.level, view.seed)}
   title={titles[view.state]}
-  work={progressText}
+  busyText={progressText}
   failure={challenge.error === null ? null : failure}
   bind:body
 >
-  {#snippet tools()}
+  {#snippet headerButtons()}
     <Menu items={menuItems} name={words.common.more(text.pane.toLowerCase())}>
       {#snippet trigger()}<Icon icon={Ellipsis} />{/snippet}
     </Menu>

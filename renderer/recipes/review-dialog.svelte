@@ -13,21 +13,21 @@
   import Review from './review.svelte';
 
   /**
-   * The dialog in which the user reviews a recipe folder's privileges and files. Its `purpose` is to `add` the recipe
-   * to the list, to `approve` it for an operation, or only to `show` it.
-   * On opening, it asks the backend to inspect the folder. The inspection has a `review` if the recipe is valid.
-   * Otherwise the dialog lists the validation errors, and offers to check again.
+   * The dialog in which the user reviews a recipe folder's privileges and files. The request's `purpose` is to `add`
+   * the recipe to the list, to `approve` it for an operation, or only to `show` it. On opening, the dialog has the
+   * backend inspect the folder. If the recipe is invalid, the inspection has no `review`, and the dialog lists the
+   * validation errors instead.
    */
   interface Props {
     /** The recipe to review, and why. It is read once, so another review needs a new instance of this component. */
-    asked: RecipeReviewRequest;
+    reviewRequest: RecipeReviewRequest;
   }
-  let { asked: initialRequest }: Props = $props();
+  let { reviewRequest: initialRequest }: Props = $props();
 
   const request = untrack(() => initialRequest);
   const { source, purpose } = request;
   const shell = getShell();
-  const text = words.recipe;
+  const recipeWords = words.recipe;
   let inspection = $state.raw<RecipeReadResult | null>(null);
   let error = $state.raw<WireError | null>(null);
   let isBusy = $state(false);
@@ -36,29 +36,35 @@
   let cancelButton = $state<HTMLButtonElement | null>(null);
 
   const review = $derived(inspection?.review ?? null);
-  const needsDecision = $derived(review !== null && purpose !== 'show' && review.origin !== 'shipped');
+  /** Recipes that ship with Quorate need no approval. */
+  const asksForApproval = $derived(review !== null && purpose !== 'show' && review.origin !== 'shipped');
   /** The privileges that reach beyond the containers, and that the user has not granted yet. */
-  const hostPrivileges = $derived(
-    (review?.privileges ?? []).filter(({ level, allowed }) => level === 'host' && !allowed).map(({ need }) => need),
+  const ungrantedHostPrivileges = $derived(
+    (review?.privileges ?? [])
+      .filter(({ level, allowed: isGranted }) => level === 'host' && !isGranted)
+      .map(({ need: privilege }) => privilege),
   );
   const title = $derived.by(() => {
-    if (review === null) return inspection === null && error === null ? text.reading : text.cannotRead;
-    if (!needsDecision) return text.title(review.title);
-    return purpose === 'add' ? text.addQuestion(review.title) : text.runQuestion(review.title);
+    if (review === null) {
+      const isInspecting = inspection === null && error === null;
+      return isInspecting ? recipeWords.reading : recipeWords.cannotRead;
+    }
+    if (!asksForApproval) return recipeWords.title(review.title);
+    return purpose === 'add' ? recipeWords.addQuestion(review.title) : recipeWords.runQuestion(review.title);
   });
-  /** The sentence below the title, as props to spread, because the dialog may have no such sentence. */
-  const leadProp = $derived.by(() => {
+  /** The sentence below the title (the prop `lead` of `Dialog`), or no prop if there is none. */
+  const subtitleProps = $derived.by(() => {
     if (inspection === null) return {};
-    if (review === null) return { lead: text.mistakes(inspection.problems.length) };
-    if (review.origin === 'shipped') return { lead: text.shipped };
-    if (review.approved) return { lead: text.approved };
-    return needsDecision ? { lead: text.lead } : {};
+    if (review === null) return { lead: recipeWords.mistakes(inspection.problems.length) };
+    if (review.origin === 'shipped') return { lead: recipeWords.shipped };
+    if (review.approved) return { lead: recipeWords.approved };
+    return asksForApproval ? { lead: recipeWords.lead } : {};
   });
 
   const close = (isApproved = false) => shell.recipeDialogs.close(request, isApproved);
 
   /** Runs a backend call while the buttons are busy, and records its error. */
-  async function attempt(work: () => Promise<void>): Promise<void> {
+  async function runWhileBusy(work: () => Promise<void>): Promise<void> {
     isBusy = true;
     error = null;
     await work().catch((thrown: unknown) => (error = toWireError(thrown)));
@@ -68,30 +74,37 @@
   }
 
   const inspect = () =>
-    attempt(async () => {
+    runWhileBusy(async () => {
       inspection = await shell.client.call('recipe.look', source);
     });
   void inspect();
 
   const approve = ({ hash, title: name }: RecipeReview) =>
-    attempt(async () => {
-      const allow = allowsHostPrivileges ? hostPrivileges : [];
-      await shell.client.call('recipe.approve', { hash, add: purpose === 'add', trustFolder: trustsFolder, allow });
+    runWhileBusy(async () => {
+      const privilegesToGrant = allowsHostPrivileges ? ungrantedHostPrivileges : [];
+      await shell.client.call('recipe.approve', {
+        hash,
+        add: purpose === 'add',
+        trustFolder: trustsFolder,
+        allow: privilegesToGrant,
+      });
       close(true);
       if (purpose !== 'add') return;
       shell.router.go({ page: 'home' });
-      shell.toasts.show({ mark: 'ok', title: text.added(name) });
+      shell.toasts.show({ mark: 'ok', title: recipeWords.added(name) });
     });
 </script>
 
-<Dialog open {title} {...leadProp} width={820} onClose={() => close()} focus={() => cancelButton}>
+<Dialog open {title} {...subtitleProps} width={820} onClose={() => close()} focus={() => cancelButton}>
   {#if review !== null}
     <Review {review}>
-      {#if needsDecision && hostPrivileges.length > 0}
-        <label><input type="checkbox" bind:checked={allowsHostPrivileges} />{text.allowHost(hostPrivileges)}</label>
+      {#if asksForApproval && ungrantedHostPrivileges.length > 0}
+        <label>
+          <input type="checkbox" bind:checked={allowsHostPrivileges} />{recipeWords.allowHost(ungrantedHostPrivileges)}
+        </label>
       {/if}
       {#if inspection?.warnings.length}
-        <h3>{text.warnings}</h3>
+        <h3>{recipeWords.warnings}</h3>
         <Mistakes problems={inspection.warnings} kind="warn" />
       {/if}
     </Review>
@@ -102,15 +115,15 @@
   {/if}
   {#snippet actions()}
     {#if inspection !== null && error !== null}<div class="all"><Failure {error} /></div>{/if}
-    {#if needsDecision && review?.folder !== undefined}
-      <label class="all t12"><input type="checkbox" bind:checked={trustsFolder} />{text.trustFolder}</label>
+    {#if asksForApproval && review?.folder !== undefined}
+      <label class="all t12"><input type="checkbox" bind:checked={trustsFolder} />{recipeWords.trustFolder}</label>
     {/if}
     <Button bind:element={cancelButton} onclick={() => close()}>
-      {needsDecision ? words.common.cancel : words.common.close}
+      {asksForApproval ? words.common.cancel : words.common.close}
     </Button>
-    {#if review !== null && needsDecision}
+    {#if review !== null && asksForApproval}
       {@const shownReview = review}
-      {@const addTitle = review.approved ? text.addGo : text.approveAndAdd}
+      {@const addButtonLabel = review.approved ? recipeWords.addGo : recipeWords.approveAndAdd}
       <!-- Ignore the second click of a double-click, which was meant for the button that was here before. -->
       <Button
         kind={allowsHostPrivileges ? 'danger-primary' : 'primary'}
@@ -119,13 +132,13 @@
           if (clickCount < 2) void approve(shownReview);
         }}
       >
-        {purpose === 'approve' ? text.approve : addTitle}
+        {purpose === 'approve' ? recipeWords.approve : addButtonLabel}
       </Button>
     {:else if review === null && 'path' in source}
-      <Button kind="primary" busy={isBusy} onclick={() => void inspect()}>{text.checkAgain}</Button>
+      <Button kind="primary" busy={isBusy} onclick={() => void inspect()}>{recipeWords.checkAgain}</Button>
     {:else if review === null && 'files' in source}
       <Button kind="primary" busy={isBusy} onclick={() => void shell.attempt(chooseRecipeFolder(shell))}>
-        {text.chooseAgain}
+        {recipeWords.chooseAgain}
       </Button>
     {/if}
   {/snippet}

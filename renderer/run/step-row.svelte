@@ -16,8 +16,8 @@
   import { getStepText } from './run-text.ts';
 
   /**
-   * One step in a run's list: its status, where it runs (`step.on`), its command or title, and its duration. It expands
-   * to show all commands with their output.
+   * One step in a run's list: its status, where it runs, its command or title, and its duration. It expands to show all
+   * commands with their output.
    */
   interface Props {
     run: RunView;
@@ -25,13 +25,13 @@
     /** The state of the lab, used to show the stages of a join. Null if the lab has no nodes. */
     lab: LabState | null;
     /** Content below the output of a failed step: the reason, and the buttons to go on. */
-    help?: Snippet | undefined;
+    failureHelp?: Snippet | undefined;
   }
-  let { run, step, lab, help }: Props = $props();
-  const id = $props.id();
+  let { run, step, lab, failureHelp }: Props = $props();
+  const bodyId = $props.id();
 
   const previousStep = $derived(run.steps[run.steps.indexOf(step) - 1]);
-  const text = $derived(getStepText(step, previousStep));
+  const stepText = $derived(getStepText(step, previousStep));
   /**
    * Whether the run was refused before it changed anything. The reason is then shown above the steps, which stay
    * collapsed.
@@ -41,7 +41,7 @@
    * Whether this step's failure stopped the run. If the run continues, the step is being retried, e.g. with another
    * subnet, and its failure does not matter.
    */
-  const stopped = $derived(step.state === 'failed' && run.state !== 'running' && !isRefused);
+  const hasStoppedRun = $derived(step.state === 'failed' && run.state !== 'running' && !isRefused);
   /**
    * Whether this step's output is the action's result, e.g. a list of pools. That applies to the last step with output,
    * if the action reports no result of its own.
@@ -59,69 +59,73 @@
   const hasExpectedFailure = $derived(
     step.commands.some(({ state, exitCode }) => state === 'done' && (exitCode ?? 0) !== 0),
   );
-  /**
-   * Whether the user expanded or collapsed the step. While this is null, the running step, the failed step and an
-   * action's result are expanded.
-   */
-  let userExpanded = $state<boolean | null>(null);
+  /** Whether the user expanded or collapsed the step. Null until the user does either. */
+  let isExpandedByUser = $state<boolean | null>(null);
   const showsExpectedFailure = $derived(run.kind === 'action' && hasExpectedFailure && findActionResult(run) === null);
-  const isOpenByDefault = $derived(step.state === 'running' || stopped || isOutputTheResult || showsExpectedFailure);
-  const open = $derived(userExpanded ?? isOpenByDefault);
+  const isExpandedByDefault = $derived(
+    step.state === 'running' || hasStoppedRun || isOutputTheResult || showsExpectedFailure,
+  );
+  const isExpanded = $derived(isExpandedByUser ?? isExpandedByDefault);
   /**
-   * Whether the collapsed row shows the step's title instead of its command. A data load needs this: loading a file and
-   * restoring the earlier data run the same commands, so only the titles tell those steps apart.
+   * Whether the collapsed row shows the step's title instead of its command. In a data load, the steps that load a file
+   * and that roll it back run the same commands, so only the titles tell them apart.
    */
-  const titled = $derived(run.kind === 'load-data');
+  const prefersTitle = $derived(run.kind === 'load-data');
   const isExpandable = $derived(step.commands.length > 0);
   /** The dimmed text after the command or title. */
   const note = $derived.by(() => {
-    if (!open) return titled ? step.note : text.note;
+    if (!isExpanded) return prefersTitle ? step.note : stepText.note;
     // A note that is the step's result is shown in the expanded body instead.
     const stepNote = step.hasResult ? '' : step.note;
     const commandCount = step.commands.length > 1 ? words.run.commands(step.commands.length) : '';
     return [stepNote, commandCount].filter((part) => part !== '').join(' · ');
   });
   const usesSeveralNodes = $derived(new Set(step.commands.map((command) => command.on)).size > 1);
-  const time = $derived.by(() => {
+  const durationText = $derived.by(() => {
     if (step.startedAt === null) return '';
     if (step.endedAt !== null) return formatPreciseDuration(step.endedAt - step.startedAt);
     return step.state === 'running' ? formatPreciseDuration(tenthsClock.now - step.startedAt) : '';
   });
-  /** The commands to render, which is none while the step is collapsed. */
-  const commands = $derived(open ? step.commands : []);
+  const visibleCommands = $derived(isExpanded ? step.commands : []);
+  const isInCommandOutput = (detail: string) => visibleCommands.some(({ output }) => output.includes(detail));
 </script>
 
-<li class="step {step.state}" class:stopped class:open aria-current={step.state === 'running' ? 'step' : undefined}>
+<li
+  class="step {step.state}"
+  class:stopped={hasStoppedRun}
+  class:open={isExpanded}
+  aria-current={step.state === 'running' ? 'step' : undefined}
+>
   <svelte:element
     this={isExpandable ? 'button' : 'div'}
     class="head"
     type={isExpandable ? 'button' : undefined}
-    aria-expanded={isExpandable ? open : undefined}
-    aria-controls={isExpandable ? id : undefined}
-    title={text.title}
+    aria-expanded={isExpandable ? isExpanded : undefined}
+    aria-controls={isExpandable ? bodyId : undefined}
+    title={stepText.title}
     role={isExpandable ? 'button' : undefined}
-    onclick={isExpandable ? () => (userExpanded = !open) : undefined}
+    onclick={isExpandable ? () => (isExpandedByUser = !isExpanded) : undefined}
   >
     {#if isRefused && step.state === 'failed'}<Mark kind="warn" name={words.run.refused} />{:else}<Mark
-        kind={text.mark}
+        kind={stepText.mark}
         name={step.state}
       />{/if}
     <span class="on cut">{step.on}</span>
-    <span class="what" class:titled>
-      {#if text.command === null || open || titled}<span class="title" class:cut={!titled}>
-          {text.title}
-        </span>{:else}<code class="cut">{text.command}</code>{/if}
+    <span class="what" class:titled={prefersTitle}>
+      {#if stepText.command === null || isExpanded || prefersTitle}<span class="title" class:cut={!prefersTitle}>
+          {stepText.title}
+        </span>{:else}<code class="cut">{stepText.command}</code>{/if}
       {#if note}<span class="note cut" title={note}>{note}</span>{/if}
     </span>
-    <time>{time}</time>
+    <time>{durationText}</time>
     <span class="fold">
-      {#if isExpandable}<Icon icon={open ? ChevronDown : ChevronRight} size={14} />{/if}
+      {#if isExpandable}<Icon icon={isExpanded ? ChevronDown : ChevronRight} size={14} />{/if}
     </span>
   </svelte:element>
-  {#if open}
-    <div class="body" {id}>
+  {#if isExpanded}
+    <div class="body" id={bodyId}>
       {#if lab !== null}<JoinAnatomy {run} {step} {lab} />{/if}
-      {#each commands as command, index (index)}
+      {#each visibleCommands as command, index (index)}
         <CommandOutput
           runId={run.id}
           step={step.id}
@@ -129,15 +133,14 @@
           {command}
           showNode={usesSeveralNodes}
           showOutput={run.kind === 'action' && command.output.trim() !== ''}
-          alone={commands.length === 1}
+          alone={visibleCommands.length === 1}
         />
       {/each}
       {#if step.hasResult}<p class="result">{step.note}</p>{/if}
-      <!-- The error's detail is only shown if no command's output already contains it. -->
-      {#if step.error?.detail && commands.every((command) => !command.output.includes(step.error?.detail ?? ''))}
+      {#if step.error?.detail && !isInCommandOutput(step.error.detail)}
         <pre>{step.error.detail}</pre>
       {/if}
-      {@render help?.()}
+      {@render failureHelp?.()}
     </div>
   {/if}
 </li>

@@ -10,10 +10,10 @@ import type { RpcFrame, Transport } from './transport.ts';
  * Maximum size of terminal input in one frame, in bytes. Longer input is split, so that no frame exceeds the
  * limit of the backend.
  */
-const inputPieceBytes = 256 * 1024;
+const maxInputFrameBytes = 256 * 1024;
 
-/** A call, topic or stream that has not ended. */
-interface Pending {
+/** The handlers of a call, topic or stream that has not ended. */
+interface RequestHandlers {
   value(value: unknown): void;
   bytes(bytes: Uint8Array): void;
   end(error: WireError | null): void;
@@ -22,12 +22,13 @@ interface Pending {
 const noop = () => undefined;
 
 /**
- * The client of the RPC contract, used by the browser, the desktop app, the command line and the tests. When
- * the transport closes, every call rejects, and every topic and stream ends, with `door/closed`.
+ * The client of the RPC contract, used by the browser, the desktop app, the command line and the tests. When the
+ * transport closes, all open calls, topics and streams fail with `door/closed`, the error code of a lost connection.
+ * Terminal data travels in binary frames. All other frames are JSON, with their type in `t`.
  */
 export class RpcClient implements BackendClient {
   readonly #transport: Transport;
-  readonly #pending = new Map<number, Pending>();
+  readonly #handlersById = new Map<number, RequestHandlers>();
   #lastId = 0;
   /** The error that ended the connection, or null while it is open. */
   #closeError: WireError | null = null;
@@ -35,12 +36,14 @@ export class RpcClient implements BackendClient {
   constructor(transport: Transport) {
     this.#transport = transport;
     transport.onFrame((frame) => this.#receive(frame));
-    transport.onClose((reason) => this.#end(reason === '' ? 'The connection to the backend was closed.' : reason));
+    transport.onClose((reason) =>
+      this.#failAllRequests(reason === '' ? 'The connection to the backend was closed.' : reason),
+    );
   }
 
   /**
-   * @throws LabError the error of the handler; `cancelled` as soon as the signal fires; `door/closed` if the
-   * connection is lost
+   * @throws LabError the error of the backend's handler; `cancelled` as soon as the signal fires; `door/closed` if the
+   *   connection is lost
    */
   call<N extends CallName>(name: N, input: CallInput<N>, signal?: CancelSignal): Promise<CallOutput<N>> {
     return new Promise((resolve, reject) => {
@@ -48,20 +51,20 @@ export class RpcClient implements BackendClient {
       if (signal?.aborted) return reject(new LabError('cancelled', 'Cancelled.'));
       const cancel = () => {
         this.#send({ t: 'cancel', id });
-        this.#pending.get(id)?.end({ code: 'cancelled', message: 'Cancelled.' });
+        this.#handlersById.get(id)?.end({ code: 'cancelled', message: 'Cancelled.' });
       };
-      const settle = () => {
-        this.#pending.delete(id);
+      const cleanUp = () => {
+        this.#handlersById.delete(id);
         signal?.removeEventListener('abort', cancel);
       };
       const id = this.#register({
         value: (value) => {
-          settle();
+          cleanUp();
           resolve(value as CallOutput<N>);
         },
         bytes: noop,
         end: (error) => {
-          settle();
+          cleanUp();
           reject(fromWireError(error ?? { code: 'internal', message: 'The call ended without a response.' }));
         },
       });
@@ -84,7 +87,7 @@ export class RpcClient implements BackendClient {
       value: (value) => onValue(value as TopicValue<N>),
       bytes: noop,
       end: (error) => {
-        this.#pending.delete(id);
+        this.#handlersById.delete(id);
         onEnd(error);
       },
     });
@@ -105,7 +108,7 @@ export class RpcClient implements BackendClient {
       value: noop,
       bytes: onData,
       end: (error) => {
-        this.#pending.delete(id);
+        this.#handlersById.delete(id);
         onEnd(error);
       },
     });
@@ -114,12 +117,12 @@ export class RpcClient implements BackendClient {
     let unacknowledgedBytes = 0;
     return {
       write: (bytes) => {
-        for (let from = 0; from < bytes.length && this.#pending.has(id); from += inputPieceBytes)
-          this.#transport.send(withStreamId(id, bytes.subarray(from, from + inputPieceBytes)));
+        for (let from = 0; from < bytes.length && this.#handlersById.has(id); from += maxInputFrameBytes)
+          this.#transport.send(withStreamId(id, bytes.subarray(from, from + maxInputFrameBytes)));
       },
       ack: (byteCount) => {
         unacknowledgedBytes += byteCount;
-        if (unacknowledgedBytes < terminalCredit.ackBytes || !this.#pending.has(id)) return;
+        if (unacknowledgedBytes < terminalCredit.ackBytes || !this.#handlersById.has(id)) return;
         this.#send({ t: 'ack', id, bytes: unacknowledgedBytes });
         unacknowledgedBytes = 0;
       },
@@ -128,18 +131,18 @@ export class RpcClient implements BackendClient {
   }
 
   close(): void {
-    this.#end('The connection to the backend was closed.');
+    this.#failAllRequests('The connection to the backend was closed.');
     this.#transport.close();
   }
 
-  #register(pending: Pending): number {
+  #register(handlers: RequestHandlers): number {
     this.#lastId += 1;
-    this.#pending.set(this.#lastId, pending);
+    this.#handlersById.set(this.#lastId, handlers);
     return this.#lastId;
   }
 
   #unsubscribe(id: number): void {
-    if (this.#pending.delete(id)) this.#send({ t: 'unsub', id });
+    if (this.#handlersById.delete(id)) this.#send({ t: 'unsub', id });
   }
 
   #send(frame: ClientFrame): void {
@@ -148,25 +151,25 @@ export class RpcClient implements BackendClient {
 
   #receive(frame: RpcFrame): void {
     if (typeof frame !== 'string') {
-      this.#pending.get(readStreamId(frame))?.bytes(frame.subarray(binaryHeaderBytes));
+      this.#handlersById.get(readStreamId(frame))?.bytes(frame.subarray(binaryHeaderBytes));
       return;
     }
     // Not validated, because the other side is always our own backend.
     const message = JSON.parse(frame) as ServerFrame;
-    const pending = this.#pending.get(message.id);
-    if (message.t === 'ok' || message.t === 'value') pending?.value(message.value);
-    else pending?.end(message.error);
+    const handlers = this.#handlersById.get(message.id);
+    if (message.t === 'ok' || message.t === 'value') handlers?.value(message.value);
+    else handlers?.end(message.error);
   }
 
-  #end(reason: string): void {
+  #failAllRequests(reason: string): void {
     if (this.#closeError) return;
     this.#closeError = toWireError(new LabError('door/closed', reason));
-    for (const pending of [...this.#pending.values()]) pending.end(this.#closeError);
-    this.#pending.clear();
+    for (const handlers of [...this.#handlersById.values()]) handlers.end(this.#closeError);
+    this.#handlersById.clear();
   }
 }
 
-/** Creates a binary frame: the stream id as 4 bytes (big-endian), then the bytes of the terminal. */
+/** Creates a binary frame: the stream id as 4 bytes (big-endian), then the terminal data. */
 export function withStreamId(id: number, bytes: Uint8Array): Uint8Array {
   const frame = new Uint8Array(binaryHeaderBytes + bytes.length);
   new DataView(frame.buffer).setUint32(0, id);

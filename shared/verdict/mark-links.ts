@@ -8,55 +8,58 @@ import { getTally } from './quorum.ts';
 const heavyLossPercent = 50;
 
 /** The impairments that a leader reports about a server that it cannot talk to. */
-const symptoms: readonly Impairment['cause'][] = ['unreachable', 'offline', 'behind'];
+const symptomsOfCutLink: readonly Impairment['cause'][] = ['unreachable', 'offline', 'behind'];
 
 /**
- * Annotates each replica with the effect of the known link faults:
- * - `cutFrom`: the peers that it cannot reach.
- * - `farFrom`: the voters whose link to it is too slow for an election.
- * - `reachedBy`: the nodes whose clients reach it. Missing if all do.
- * The marks are computed rather than observed. Servers need seconds or minutes to notice a cut, and never notice one on
- * a link that only the next election would use. Replicas of the kind `none` have no server, and get no marks. The
+ * Annotates each replica with the effect of the known link faults. The effect is computed rather than observed: servers
+ * need seconds or minutes to notice a cut, and never notice one on a link that only the next election would use. The
  * function is idempotent.
  */
 export function markLinks(database: DatabaseView, links: KnownLinks): DatabaseView {
   if (links.all.length === 0) return database;
-  const dataReplicas = database.replicas.filter(({ kind }) => kind !== 'none');
+  const hasServer = ({ kind }: Replica) => kind !== 'none';
+  const servers = database.replicas.filter(hasServer);
   const replicas = database.replicas.map((replica): Replica => {
-    if (replica.kind === 'none') return replica;
-    const others = dataReplicas.filter((one) => one !== replica);
-    const cutFrom = others.filter((one) => areCut(database, links, replica, one));
-    const farFrom = others.filter((one) => !cutFrom.includes(one) && areTooSlowToElect(database, links, replica, one));
+    if (!hasServer(replica)) return replica;
+    const peers = servers.filter((one) => one !== replica);
+    const cutPeers = peers.filter((peer) => areCut(database, links, replica, peer));
+    const slowPeers = peers.filter(
+      (peer) => !cutPeers.includes(peer) && areTooSlowToElect(database, links, replica, peer),
+    );
     const { impaired, ...unimpaired } = replica;
     // A voter that only seems impaired because it is cut from the leader is healthy: it can vote in the next election.
-    const isOnlyCut =
+    const isImpairedOnlyByCut =
       hasVotes(database) &&
       database.traits.needsAllLinks !== true &&
-      symptoms.some((cause) => cause === impaired?.cause) &&
-      cutFrom.some(({ answers, leads }) => answers && leads === true);
-    const reachedBy = listReachingNodes(database, links, replica.node);
+      symptomsOfCutLink.some((cause) => cause === impaired?.cause) &&
+      cutPeers.some(({ answers, leads }) => answers && leads === true);
+    const reachingNodes = listReachingNodes(database, links, replica.node);
     return {
-      ...(isOnlyCut ? unimpaired : replica),
-      ...(cutFrom.length === 0 ? {} : { cutFrom: cutFrom.map(({ node }) => node) }),
-      ...(farFrom.length === 0 ? {} : { farFrom: farFrom.map(({ node }) => node) }),
-      ...(reachedBy === null ? {} : { reachedBy }),
+      ...(isImpairedOnlyByCut ? unimpaired : replica),
+      ...(cutPeers.length === 0 ? {} : { cutFrom: cutPeers.map(({ node }) => node) }),
+      ...(slowPeers.length === 0 ? {} : { farFrom: slowPeers.map(({ node }) => node) }),
+      ...(reachingNodes === null ? {} : { reachedBy: reachingNodes }),
     };
   });
   return withOutage({ ...database, replicas });
 }
 
-/** Adds an outage if no other node's clients can reach the leader. An existing outage is kept. */
+/**
+ * Adds an outage if no other node's clients can reach the leader, unless the other servers forward writes to it. An
+ * existing outage is kept.
+ */
 function withOutage(database: DatabaseView): DatabaseView {
   const { state, leader } = getTally(database);
   const leaderReplica = database.replicas.find(({ node }) => node === leader);
-  if (state !== 'quorum' || leaderReplica?.reachedBy?.length !== 0 || database.traits.forwardsWrites === true)
-    return database;
+  if (state !== 'quorum' || leaderReplica === undefined) return database;
+  const isLeaderUnreachable = leaderReplica.reachedBy?.length === 0;
+  if (!isLeaderUnreachable || database.traits.forwardsWrites === true) return database;
   return { outage: { why: describeClientReach(database, leaderReplica) }, ...database };
 }
 
 /** Returns the port on which a server receives traffic from the other servers of its database. */
 export function getPeerTraffic(database: DatabaseView, { address }: Pick<Replica, 'address'>): TrafficSelector {
-  // A voter's address has its port, e.g. `ssl:172.28.31.12:6643`.
+  // In a database with elections, an address includes the peer port, e.g. `ssl:172.28.31.12:6643`.
   const addressPort = hasVotes(database) ? /:(\d+)$/.exec(address ?? '')?.[1] : undefined;
   return { port: addressPort === undefined ? database.ports?.peers : Number(addressPort) };
 }
@@ -66,27 +69,27 @@ export function getClientTraffic({ ports }: DatabaseView, { lab }: KnownLinks): 
   return { port: ports?.clients, network: lab.networks.find(({ role }) => role === ports?.clientNetwork)?.role };
 }
 
-const findEntryNode = ({ lab }: KnownLinks) => lab.nodes.find(({ entry }) => entry === true)?.name;
+const findLoadBalancer = ({ lab }: KnownLinks) => lab.nodes.find(({ entry }) => entry === true)?.name;
 
-/** Whether the route between two nodes is cut. @param through the node that relays the connection, if there is one */
+/** Whether the route between two nodes is cut. @param viaNode the node that forwards the connection, if there is one */
 function isRouteCut(
   links: KnownLinks,
   [a, b]: readonly [string, string],
   traffic: TrafficSelector,
-  through?: string,
+  viaNode?: string,
 ): boolean {
-  if (through === undefined) return links.isCut(a, b, traffic);
-  return links.isCut(a, through, traffic) || links.isCut(through, b, traffic);
+  if (viaNode === undefined) return links.isCut(a, b, traffic);
+  return links.isCut(a, viaNode, traffic) || links.isCut(viaNode, b, traffic);
 }
 
 /**
- * Whether two replicas cannot talk to each other. Backups connect to their source as clients do: through the entry node
- * (load balancer), if the lab has one.
+ * Whether two replicas cannot talk to each other. In a database without elections, they connect as clients do: through
+ * the load balancer, if the lab has one.
  */
 function areCut(database: DatabaseView, links: KnownLinks, a: Replica, b: Replica): boolean {
-  const through = hasVotes(database) ? undefined : findEntryNode(links);
+  const viaNode = hasVotes(database) ? undefined : findLoadBalancer(links);
   // Either replica can be the one that is connected to, so test the port of each.
-  return [a, b].some((one) => isRouteCut(links, [a.node, b.node], getPeerTraffic(database, one), through));
+  return [a, b].some((one) => isRouteCut(links, [a.node, b.node], getPeerTraffic(database, one), viaNode));
 }
 
 /** Whether the link between two voters is too slow or lossy for an election. */
@@ -101,16 +104,19 @@ function areTooSlowToElect(database: DatabaseView, links: KnownLinks, a: Replica
   return loss >= heavyLossPercent || roundTripMs > averageElectionTimeoutMs;
 }
 
-/** Lists the running nodes whose clients reach a server. Null if all do. */
+/** Lists the running nodes whose clients can reach a server. Returns null if no link fault restricts its clients. */
 function listReachingNodes(database: DatabaseView, links: KnownLinks, server: string): readonly string[] | null {
   // A database that declares no client port has no clients over the network.
   if (database.ports !== undefined && database.ports.clients === undefined) return null;
-  const entry = findEntryNode(links);
+  const loadBalancer = findLoadBalancer(links);
   const traffic = getClientTraffic(database, links);
   const clientNodes = links.lab.nodes
-    .filter(({ name, state, cut }) => name !== server && name !== entry && state === 'running' && !cut)
+    .filter(
+      ({ name, state, cut: isDisconnected }) =>
+        name !== server && name !== loadBalancer && state === 'running' && !isDisconnected,
+    )
     .map(({ name }) => name);
-  const reaching = clientNodes.filter((name) => !isRouteCut(links, [name, server], traffic, entry));
-  const isCutFromEntry = entry !== undefined && links.isCut(entry, server, traffic);
-  return reaching.length === clientNodes.length && !isCutFromEntry ? null : reaching;
+  const reaching = clientNodes.filter((name) => !isRouteCut(links, [name, server], traffic, loadBalancer));
+  const isCutFromLoadBalancer = loadBalancer !== undefined && links.isCut(loadBalancer, server, traffic);
+  return reaching.length === clientNodes.length && !isCutFromLoadBalancer ? null : reaching;
 }

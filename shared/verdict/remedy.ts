@@ -3,13 +3,15 @@ import type { Quote } from '../model/quote.ts';
 import type { Setting } from '../model/request.ts';
 import { formatShellLine } from '../text/shell-line.ts';
 
-const nodeRemedies = ['start', 'resume', 'reconnect', 'restart', 'kill'] as const;
+const nodeVerbs = ['start', 'resume', 'reconnect', 'restart', 'kill'] as const;
 
-/** A repair that Quorate offers for a lab. The app shows it as a button, and the command line as a command. */
+/**
+ * A repair that Quorate offers for a lab. The app shows it as a button, and the command line as a command. `do` is the
+ * kind of remedy.
+ */
 export type Remedy =
   | {
-      /** What to do. `action` is an action of the recipe, and `type` a command of the product. */
-      readonly do: (typeof nodeRemedies)[number];
+      readonly do: (typeof nodeVerbs)[number];
       /** The nodes to start, resume, reconnect, restart or kill. */
       readonly nodes: readonly string[];
       /** What the user has to know beforehand, in whole sentences. The app then asks for confirmation. */
@@ -17,37 +19,33 @@ export type Remedy =
     }
   | {
       readonly do: 'action';
-      /** The action of the recipe. */
+      /** The id of one of the recipe's actions. */
       readonly action: string;
-      /** The node that it is for. */
+      /** The node on which to run the action. */
       readonly node?: string;
       /** The settings of the action. */
       readonly settings?: Readonly<Record<string, Setting>>;
-      /**
-       * Set if the action brings back an old primary that is down or disconnected: the product's name for its new role,
-       * e.g. `standby`.
-       */
+      /** If the action brings back a former primary that is down or disconnected: its new role, e.g. `standby`. */
       readonly backAs?: string;
       /** What the user has to know beforehand, in whole sentences. The app then asks for confirmation. */
       readonly caution?: string;
     }
   | {
       readonly do: 'type';
-      /** A command of the product. Without a node, any member can run it. */
+      /** A command of the product, to be typed into a shell on `node`. If `node` is absent, any member can run it. */
       readonly command: string;
       readonly node?: string;
     }
   | {
       readonly do: 'finish';
-      /** The action after the deploy to continue with, counted from 1. */
+      /** The number of the lab file's follow-up action to continue with, counted from 1. */
       readonly from?: number;
     }
   | { readonly do: 'add-member' }
   | {
       readonly do: 'heal';
       /**
-       * Set if the remedy is offered for a disk fault rather than a link fault. It heals both links and disks in any
-       * case.
+       * Set if the remedy is offered for a disk fault rather than a link fault. It heals links and disks either way.
        */
       readonly of?: 'disks';
     }
@@ -98,8 +96,14 @@ export function formatRemedyCommand(lab: string, remedy: Remedy): string {
     case 'kill':
       return remedy.nodes.map((node) => `quorate ${remedy.do} ${lab} ${node}`).join(' && ');
     case 'action': {
-      const sets = Object.entries(remedy.settings ?? {}).map(([key, value]) => `--set ${key}=${String(value)}`);
-      return ['quorate do', lab, remedy.action, ...(remedy.node === undefined ? [] : [remedy.node]), ...sets].join(' ');
+      const setOptions = Object.entries(remedy.settings ?? {}).map(([key, value]) => `--set ${key}=${String(value)}`);
+      return [
+        'quorate do',
+        lab,
+        remedy.action,
+        ...(remedy.node === undefined ? [] : [remedy.node]),
+        ...setOptions,
+      ].join(' ');
     }
     case 'type':
       return remedy.node === undefined
@@ -123,7 +127,7 @@ export function formatRemedyCommand(lab: string, remedy: Remedy): string {
   }
 }
 
-/** Returns a key that identifies a remedy regardless of its settings and its caution. */
+/** Returns a key that identifies a remedy regardless of its caution and an action's settings. */
 export const getRepairKey = (remedy: Remedy): string =>
   formatRemedyCommand('LAB', remedy.do === 'action' ? actionRemedy(remedy.action, remedy.node) : remedy);
 
@@ -138,7 +142,8 @@ export function parseRemedyCommand(command: string): { readonly lab: string; rea
   const [program, verb = '', ...argv] = command.split(' ');
   const hasSubcommand = verb === 'member' || verb === 'snapshot';
   const [subcommand = '', lab = '', ...args] = hasSubcommand ? argv : ['', ...argv];
-  const remedy = program === 'quorate' && lab !== '' ? parseVerb(`${verb} ${subcommand}`.trim(), args) : null;
+  const remedy =
+    program === 'quorate' && lab !== '' ? parseRemedyArguments(`${verb} ${subcommand}`.trim(), args) : null;
   // Require an exact round trip, so that a button never does something other than the command, e.g. by dropping an
   // option.
   return remedy !== null && formatRemedyCommand(lab, remedy) === command ? { lab, remedy } : null;
@@ -150,46 +155,49 @@ export const mentionsRemedy = (sentences: string, lab: string, remedy: Remedy): 
   sentences.split('`').some((part, index) => index % 2 === 1 && part === formatRemedyCommand(lab, remedy));
 
 /**
- * Parses the arguments that follow the lab's name. Options are only recognised by their position, since the caller
- * checks the round trip.
+ * Parses the arguments that follow the lab's name. Options are recognised by their position alone, since the caller
+ * formats the result and compares it with the command.
  */
-function parseVerb(verb: string, args: readonly string[]): Remedy | null {
-  const [first = '', second] = args;
-  const action = nodeRemedies.find((one) => one === verb);
-  if (action !== undefined) return { do: action, nodes: [first] };
+function parseRemedyArguments(verb: string, args: readonly string[]): Remedy | null {
+  const [firstArg = '', secondArg] = args;
+  const nodeVerb = nodeVerbs.find((one) => one === verb);
+  if (nodeVerb !== undefined) return { do: nodeVerb, nodes: [firstArg] };
   switch (verb) {
     case 'do': {
-      // Splits each `--set KEY=VALUE` at the first equals sign.
-      const sets = args.filter((_, index) => args[index - 1] === '--set').map((set) => set.split(/=(.*)/s, 2));
+      // `ACTION [NODE] [--set KEY=VALUE]…`
+      const splitAtFirstEquals = (assignment: string) => assignment.split(/=(.*)/s, 2);
+      const settingEntries = args.filter((_, index) => args[index - 1] === '--set').map(splitAtFirstEquals);
       return {
         do: 'action',
-        action: first,
-        ...(second === undefined || second === '--set' ? {} : { node: second }),
-        ...(sets.length === 0 ? {} : { settings: Object.fromEntries(sets) as Record<string, string> }),
+        action: firstArg,
+        ...(secondArg === undefined || secondArg === '--set' ? {} : { node: secondArg }),
+        ...(settingEntries.length === 0
+          ? {}
+          : { settings: Object.fromEntries(settingEntries) as Record<string, string> }),
       };
     }
     case 'exec': // `NODE -- COMMAND…`
-      return { do: 'type', node: first, command: unwrapShell(args.slice(2).join(' ')) };
+      return { do: 'type', node: firstArg, command: unwrapShell(args.slice(2).join(' ')) };
     case 'finish': // `[--from NUMBER]`
-      return { do: 'finish', ...(second === undefined ? {} : { from: Number(second) }) };
+      return { do: 'finish', ...(secondArg === undefined ? {} : { from: Number(secondArg) }) };
     case 'heal':
       return { do: 'heal' };
     case 'member add':
       return { do: 'add-member' };
     case 'member remove': // `NODE [--force]`
-      return { do: 'remove-member', node: first, ...(second === undefined ? {} : { force: true }) };
+      return { do: 'remove-member', node: firstArg, ...(secondArg === undefined ? {} : { force: true }) };
     case 'member replace':
-      return { do: 'replace-member', node: first, ...(second === undefined ? {} : { force: true }) };
+      return { do: 'replace-member', node: firstArg, ...(secondArg === undefined ? {} : { force: true }) };
     case 'snapshot list':
       return { do: 'snapshots' };
     case 'snapshot remove':
-      return { do: 'snapshots', remove: first };
+      return { do: 'snapshots', remove: firstArg };
     default:
       return null;
   }
 }
 
-/** How to solve a problem. Part of warnings and impairments. */
+/** How to solve a problem. Warnings and impairments include these fields. */
 export interface Advice {
   /** How to solve it, in sentences. Commands are in backticks. */
   readonly fix?: string;
@@ -205,14 +213,17 @@ export type AdviceWithRemedy = Required<Pick<Advice, 'fix' | 'remedies'>>;
 
 /**
  * Builds advice that consists of one remedy, e.g. "Let it follow node-1: `quorate do …`".
- * @param lead the text before the colon; if empty, the advice is only the command
+ * @param introduction the text before the colon; if empty, the advice is only the command
  */
-export const advise = (lab: string, lead: string, remedy: Remedy): AdviceWithRemedy => ({
-  fix: `${lead}${lead === '' ? '' : ': '}${quoteRemedy(lab, remedy)}`,
+export const advise = (lab: string, introduction: string, remedy: Remedy): AdviceWithRemedy => ({
+  fix: `${introduction}${introduction === '' ? '' : ': '}${quoteRemedy(lab, remedy)}`,
   remedies: [remedy],
 });
 
-/** Builds advice that consists of one of the product's own commands. @param remedy an action that does the same */
+/**
+ * Builds advice that consists of one of the product's own commands.
+ * @param remedy what the button does; by default it types the command
+ */
 export const adviseCommand = (command: string, remedy: Remedy = { do: 'type', command }): AdviceWithRemedy => ({
   fix: command,
   remedies: [remedy],

@@ -3,9 +3,9 @@
  * prompt. A command with several lines or tabs is sent as a bracketed paste. Otherwise a line could run before Enter or
  * become the input of the previous line, and a tab would complete a word.
  */
-export function buildKeystrokes(command: string, enter: boolean): string {
+export function buildKeystrokes(command: string, shouldPressEnter: boolean): string {
   const [ctrlE, ctrlU] = ['\x05', '\x15'];
   const [pasteStart, pasteEnd] = ['\x1b[200~', '\x1b[201~'];
   const text = /[\n\t]/.test(command) ? `${pasteStart}${command}${pasteEnd}` : command;
-  return `${ctrlE}${ctrlU}${text}${enter ? '\r' : ''}`;
+  return `${ctrlE}${ctrlU}${text}${shouldPressEnter ? '\r' : ''}`;
 }

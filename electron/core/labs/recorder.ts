@@ -17,10 +17,7 @@ export const maxRecordedEvents = 5000;
  */
 const maxEventDelayMs = 3000;
 
-/**
- * The number of ports and rules stored per lab, in all its past networks together. The oldest networks are dropped
- * first.
- */
+/** The total size of a lab's stored networks, in rows (see `countRows`). The oldest networks are dropped first. */
 const maxNetworkRows = 40_000;
 
 /**
@@ -29,17 +26,18 @@ const maxNetworkRows = 40_000;
  */
 export class PastNetworks {
   readonly #networks: { readonly at: Millis; readonly network: LogicalNetwork | null }[] = [];
-  #rows = 0;
+  #rowCount = 0;
 
-  constructor(private readonly limit = maxNetworkRows) {}
+  constructor(private readonly maxRows = maxNetworkRows) {}
 
   /** Stores a network if it has changed. @param network null if the lab is not observed from now on */
   store(network: LogicalNetwork | null, at: Millis): void {
-    if (network === (this.#networks.at(-1)?.network ?? null)) return;
+    const latestNetwork = this.#networks.at(-1)?.network ?? null;
+    if (network === latestNetwork) return;
     this.#networks.push({ at, network });
-    this.#rows += countRows(network);
-    while (this.#rows > this.limit && this.#networks.length > 1)
-      this.#rows -= countRows(this.#networks.shift()?.network ?? null);
+    this.#rowCount += countRows(network);
+    while (this.#rowCount > this.maxRows && this.#networks.length > 1)
+      this.#rowCount -= countRows(this.#networks.shift()?.network ?? null);
   }
 
   /**
@@ -50,20 +48,19 @@ export class PastNetworks {
   }
 }
 
-interface LabRecord {
+interface LabHistory {
   events: LabEvent[];
   readonly listeners: Set<(events: readonly LabEvent[]) => void>;
-  /** The events that have not been sent to the listeners yet. */
   unsent: LabEvent[];
   /** Turns successive views into events. Null while the lab is not observed. */
   changes: ViewChanges | null;
   readonly past: PastViews;
   readonly networks: PastNetworks;
-  /** By node id: whether the node was disconnected in the last listing. */
+  /** Whether each node was cut when the engine last listed the lab's resources. */
   cut: ReadonlyMap<string, boolean>;
   /**
-   * The nodes that were running in the last view, by name. The value is the time at which the node has since exited or
-   * was paused, or null if it still runs.
+   * Has an entry for each node that was running in the last view: when the node has since exited or been paused, or
+   * null if it still runs.
    */
   running: Map<string, Millis | null>;
 }
@@ -74,44 +71,44 @@ interface LabRecord {
  * period of observation, so that a gap is not mistaken for a quiet period.
  */
 export class FlightRecorder {
-  readonly #records = new Map<string, LabRecord>();
+  readonly #historyByLab = new Map<string, LabHistory>();
 
-  /** @param keepsPast if false, only events are stored, and no past views or networks */
+  /** @param storesPastViews if false, only events are stored, and no past views or networks */
   constructor(
     private readonly now: () => Millis,
-    private readonly keepsPast = true,
+    private readonly storesPastViews = true,
   ) {}
 
   /** Sends all events so far, then new ones in batches. */
   subscribe(lab: string, onEvents: (events: readonly LabEvent[]) => void): () => void {
-    const record = this.#getOrCreateRecord(lab);
-    this.#flush(record);
-    record.listeners.add(onEvents);
-    onEvents([...record.events]);
-    return () => record.listeners.delete(onEvents);
+    const history = this.#getOrCreateHistory(lab);
+    this.#flush(history);
+    history.listeners.add(onEvents);
+    onEvents([...history.events]);
+    return () => history.listeners.delete(onEvents);
   }
 
   /** Records an event. Listeners get all events of one turn of the event loop in one batch. */
   add(lab: string, draft: Omit<LabEvent, 'timestamp'>, at = this.now()): void {
-    const record = this.#getOrCreateRecord(lab);
+    const history = this.#getOrCreateHistory(lab);
     const event = { timestamp: new Date(at).toISOString(), ...draft };
-    record.events.push(event);
-    if (record.events.length > maxRecordedEvents) record.events.shift();
-    record.unsent.push(event);
-    const startsNewBatch = record.unsent.length === 1;
-    if (startsNewBatch) setImmediate(() => this.#flush(record));
+    history.events.push(event);
+    if (history.events.length > maxRecordedEvents) history.events.shift();
+    history.unsent.push(event);
+    const startsNewBatch = history.unsent.length === 1;
+    if (startsNewBatch) setImmediate(() => this.#flush(history));
   }
 
   /** Records that the observation of a lab starts or ends. */
   setObserving(lab: string, isObserving: boolean): void {
-    const record = this.#getOrCreateRecord(lab);
-    const wasObserving = record.changes !== null;
+    const history = this.#getOrCreateHistory(lab);
+    const wasObserving = history.changes !== null;
     if (isObserving === wasObserving) return;
-    record.changes = isObserving ? new ViewChanges() : null;
+    history.changes = isObserving ? new ViewChanges() : null;
     if (!isObserving) {
-      record.running.clear();
-      record.past.pause(this.now());
-      record.networks.store(null, this.now());
+      history.running.clear();
+      history.past.pause(this.now());
+      history.networks.store(null, this.now());
     }
     this.add(lab, {
       type: 'recorder',
@@ -124,69 +121,73 @@ export class FlightRecorder {
 
   /** Stores a view of an observed lab, and records what has changed since the last one as events. */
   view(view: LabView, network: LogicalNetwork | null = null): void {
-    const record = this.#getOrCreateRecord(view.name);
-    if (record.changes === null) return;
-    const validFrom = getValidFrom(view, record.running);
-    const running = view.nodes.filter(({ state }) => state === 'running');
-    record.running = new Map(running.map(({ name }) => [name, record.running.get(name) ?? null]));
-    if (this.keepsPast) {
-      record.past.store(withBoundPorts(view), validFrom);
-      record.networks.store(network, validFrom);
+    const history = this.#getOrCreateHistory(view.name);
+    if (history.changes === null) return;
+    const validFrom = getValidFrom(view, history.running);
+    const runningNodes = view.nodes.filter(({ state }) => state === 'running');
+    history.running = new Map(runningNodes.map(({ name }) => [name, history.running.get(name) ?? null]));
+    if (this.storesPastViews) {
+      history.past.store(withBoundPorts(view), validFrom);
+      history.networks.store(network, validFrom);
     }
-    for (const draft of record.changes.next(view)) this.add(view.name, draft);
+    for (const draft of history.changes.next(view)) this.add(view.name, draft);
   }
 
   /** Returns the lab as it was at a given time. */
   getPastView(lab: string, at: Millis): PastView {
     const now = this.now();
-    return this.#records.get(lab)?.past.getViewAt(at, now) ?? { view: null, from: null, until: now };
+    return this.#historyByLab.get(lab)?.past.getViewAt(at, now) ?? { view: null, from: null, until: now };
   }
 
   pastNetwork(lab: string, at: Millis): LogicalNetwork | null {
-    return this.#records.get(lab)?.networks.at(at) ?? null;
+    return this.#historyByLab.get(lab)?.networks.at(at) ?? null;
   }
 
   /** Records an engine's event about a node, and notes when a running node exited or was paused. */
   engineEvent(event: EngineEvent): void {
-    // `recordListing` records connects and disconnects instead, as the actions `restore` and `cut`.
+    // Cuts and reconnects are recorded by `recordListing` instead.
     if (event.kind !== 'node' || event.action === 'connect' || event.action === 'disconnect') return;
     const attributes: Record<string, string> = event.exitCode === null ? {} : { exitCode: String(event.exitCode) };
     const { action, id, name } = event;
     this.add(event.lab, { type: 'node', action, actor_id: id, actor_name: name, attributes }, event.at);
-    const { running } = this.#getOrCreateRecord(event.lab);
-    if ((action === 'die' || action === 'pause') && running.has(name)) running.set(name, event.at);
+    const { running } = this.#getOrCreateHistory(event.lab);
+    const hasHalted = action === 'die' || action === 'pause';
+    if (hasHalted && running.has(name)) running.set(name, event.at);
   }
 
-  /** Records which nodes were disconnected or reconnected since the engine's last listing. */
-  recordListing(lab: string, found: FoundResources): void {
-    const record = this.#getOrCreateRecord(lab);
+  /**
+   * Takes the engine's latest listing of a lab's resources, and records which nodes were cut or reconnected since the
+   * previous one.
+   */
+  recordListing(lab: string, listing: FoundResources): void {
+    const history = this.#getOrCreateHistory(lab);
     // Ignore nodes that were never started: their networks are connected one after the other, which would look like a
     // reconnect.
-    const startedNodes = found.nodes.filter((node) => node.state !== 'created');
+    const startedNodes = listing.nodes.filter((node) => node.state !== 'created');
     const isCutById = new Map(startedNodes.map((node) => [node.id, isNodeDisconnected(node)]));
     for (const node of startedNodes) {
-      const wasCut = record.cut.get(node.id);
+      const wasCut = history.cut.get(node.id);
       const isCutNow = isCutById.get(node.id) ?? false;
       if (wasCut === undefined || wasCut === isCutNow || node.state === 'unreachable') continue;
       const action = isCutNow ? 'cut' : 'restore';
       this.add(lab, { type: 'node', action, actor_id: node.id, actor_name: node.node, attributes: {} });
     }
-    record.cut = isCutById;
+    history.cut = isCutById;
   }
 
-  /** Deletes the events of a destroyed lab, unless they are still being watched. */
+  /** Deletes the history of a destroyed lab. If it still has listeners, only stops turning views into events. */
   forget(lab: string): void {
-    const record = this.#records.get(lab);
-    if (record === undefined) return;
-    this.#flush(record);
-    if (record.listeners.size === 0) this.#records.delete(lab);
-    else record.changes = null;
+    const history = this.#historyByLab.get(lab);
+    if (history === undefined) return;
+    this.#flush(history);
+    if (history.listeners.size === 0) this.#historyByLab.delete(lab);
+    else history.changes = null;
   }
 
-  #getOrCreateRecord(lab: string): LabRecord {
-    const existingRecord = this.#records.get(lab);
-    if (existingRecord !== undefined) return existingRecord;
-    const record: LabRecord = {
+  #getOrCreateHistory(lab: string): LabHistory {
+    const existingHistory = this.#historyByLab.get(lab);
+    if (existingHistory !== undefined) return existingHistory;
+    const history: LabHistory = {
       events: [],
       listeners: new Set(),
       unsent: [],
@@ -196,24 +197,25 @@ export class FlightRecorder {
       cut: new Map(),
       running: new Map(),
     };
-    this.#records.set(lab, record);
-    return record;
+    this.#historyByLab.set(lab, history);
+    return history;
   }
 
-  #flush(record: LabRecord): void {
-    const { unsent } = record;
+  #flush(history: LabHistory): void {
+    const { unsent } = history;
     if (unsent.length === 0) return;
-    record.unsent = [];
-    for (const listener of record.listeners) listener(unsent);
+    history.unsent = [];
+    for (const listener of history.listeners) listener(unsent);
   }
 }
 
 /**
- * Returns the time from which a view is valid. A view shows a node's exit a little after the engine's event, so it is
- * backdated to that event: the past must not show the node as running in between.
+ * Returns the time from which a view is valid. A view shows that a node has exited or was paused a little after the
+ * engine's event. The view is backdated to that event, so that the past does not show the node as running in between.
  */
-function getValidFrom({ at, nodes }: LabView, running: LabRecord['running']): Millis {
-  const haltTimes = nodes.flatMap(({ name, state }) => (state === 'running' ? [] : (running.get(name) ?? [])));
+function getValidFrom({ at, nodes }: LabView, haltTimeByNode: LabHistory['running']): Millis {
+  const haltedNodes = nodes.filter(({ state }) => state !== 'running');
+  const haltTimes = haltedNodes.flatMap(({ name }) => haltTimeByNode.get(name) ?? []);
   return Math.min(at, ...haltTimes.filter((time) => at - time <= maxEventDelayMs));
 }
 

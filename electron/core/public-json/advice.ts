@@ -8,7 +8,7 @@ import { computedKey, fromModelKey, type JsonKeys } from './keys.ts';
 export const toReleasedVerb = <Verb extends string>(verb: Verb) =>
   (verb === 'reconnect' ? 'restore' : verb) as Exclude<Verb, 'reconnect'> | 'restore';
 
-/** The public JSON keys of a remedy: an operation that repairs a lab. */
+/** The keys of a remedy in the public JSON, each with its type. The public JSON calls an action `flow`. */
 export const remedyKeys: JsonKeys<Remedy, Json.Remedy> = {
   do: computedKey('text', (remedy: Remedy) => (remedy.do === 'action' ? 'flow' : toReleasedVerb(remedy.do))),
   nodes: ['text'],

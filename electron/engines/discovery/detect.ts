@@ -15,9 +15,9 @@ import {
 } from './sockets.ts';
 
 /**
- * Discovers the default container engine. All candidates (addresses at which an engine might listen) are probed
- * concurrently, and the first in their order that responds within 6 s is used. If none responds and Podman is installed
- * (Linux), its API service is started as a child of this process, unless the user has chosen a specific engine or set
+ * Discovers the default container engine. Probes all candidates (addresses at which an engine might listen)
+ * concurrently, and uses the first in list order that responds within 6 s. If none responds and Podman is installed
+ * (Linux), starts its API service as a child process, unless the user has chosen a specific engine or set
  * `QUORATE_ENGINE=docker`. Does not throw if there is no engine.
  */
 export async function detectEngine(host: HostEnvironment = thisHost()): Promise<DetectedEngine> {
@@ -42,15 +42,16 @@ export function createContainerTarget(
 }
 
 /**
- * Checks Podman's health without side effects: for a user who has installed Podman but never run it, starting the
- * service would initialise its storage.
+ * Checks Podman's health. Does not start its service if the user has never run Podman, since that would initialise its
+ * storage.
  */
 async function checkPodmanHealth(host: HostEnvironment): Promise<EngineHealth> {
-  const sockets = await findTargetCandidates(host, 'podman');
-  const isUnused = host.platform === 'linux' && (await hasProgram(host, 'podman')) && !(await hasUsedPodman(host));
-  const { health, close } = await probeCandidates(host, sockets, /* canStartPodman */ !isUnused);
+  const candidates = await findTargetCandidates(host, 'podman');
+  const isInstalledButUnused =
+    host.platform === 'linux' && (await hasProgram(host, 'podman')) && !(await hasUsedPodman(host));
+  const { health, close } = await probeCandidates(host, candidates, /* canStartPodman */ !isInstalledButUnused);
   await close();
-  if (!isUnused || health.state === 'ready') return health;
+  if (!isInstalledButUnused || health.state === 'ready') return health;
   const message =
     'Podman is installed, but you have not used it yet. To set it up and check it: `QUORATE_ENGINE=podman quorate doctor`';
   return { ...health, state: 'stopped', engine: 'podman', message, fix: '' };
@@ -63,12 +64,10 @@ function getTargetTitle(targetName: string): string {
 
 /**
  * Probes all candidates, and returns the first of these results that applies:
- * 1. The first engine that responds, with the other distinct engines in `otherEngines`. Several candidates can lead to
- *    the same engine, which its `identity` reveals.
+ * 1. The first engine that responds, with any further engines in `otherEngines`. Candidates with the same `identity`
+ *    count as one engine.
  * 2. Podman, if its service may be started and then responds.
- * 3. No engine, with a health that explains the failures.
- *
- * `settingErrors` has one message for each of the user's settings that could not be used.
+ * 3. No engine, with a health report that explains the failures.
  */
 async function probeCandidates(
   host: HostEnvironment,
@@ -92,9 +91,9 @@ async function probeCandidates(
   const [first, ...others] = enginesByIdentity.values();
   if (first !== undefined) return others.length === 0 ? first : { ...first, otherEngines: others };
   if (canStartPodman && host.platform === 'linux' && (await hasProgram(host, 'podman'))) {
-    const started = await startPodman(host, [...settingErrors, ...describeFailures(failures)]);
-    if (!isProbeFailure(started)) return started;
-    failures.push(started);
+    const podmanResult = await startPodman(host, [...settingErrors, ...describeFailures(failures)]);
+    if (!isProbeFailure(podmanResult)) return podmanResult;
+    failures.push(podmanResult);
   }
   return {
     health: await explainDiscoveryFailure(host, failures, settingErrors),
@@ -112,18 +111,18 @@ export function createNotReadyError(health: EngineHealth): LabError {
 }
 
 /**
- * Creates the engine client for a candidate that responded. `candidate.text` is the engine's address as users see it.
- * @param tried one line for each setting or candidate that failed before this one
+ * Creates the engine client for a candidate that responded.
+ * @param earlierFailures one line for each setting or candidate that failed before this one
  */
 async function createDetectedEngine(
   host: HostEnvironment,
   candidate: EngineCandidate,
   { health, unsupportedFeatures, identity, apiVersion, address, ...connection }: EngineProbeSuccess,
-  tried: readonly string[],
+  earlierFailures: readonly string[],
 ): Promise<DetectedEngine> {
   // Podman can be behind a Docker socket (package podman-docker), so the kind is taken from the engine's own response.
   const kind = health.engine === 'podman' ? 'podman' : 'docker';
-  const cli = kind === 'podman' ? kind : await getDockerCliCommand(host, candidate.text, candidate.targetName);
+  const cli = kind === 'podman' ? 'podman' : await getDockerCliCommand(host, candidate.text, candidate.targetName);
   const engine = createDockerEngine({
     address,
     text: candidate.text,
@@ -138,10 +137,11 @@ async function createDetectedEngine(
     engine.close();
     return connection.close();
   };
+  // The target `docker` is renamed to `podman` if that is what responded.
   const name = candidate.targetName === 'docker' ? kind : candidate.targetName;
   return {
     engine,
-    health: { ...health, tried: [...tried, ...health.tried] },
+    health: { ...health, tried: [...earlierFailures, ...health.tried] },
     close,
     target: { name, title: getTargetTitle(name) },
     identity,
@@ -157,28 +157,28 @@ async function createDetectedEngine(
 /** Starts Podman's API service as a child process and connects to it. */
 async function startPodman(
   host: HostEnvironment,
-  tried: readonly string[],
+  earlierFailures: readonly string[],
 ): Promise<DetectedEngine | EngineProbeFailure> {
-  const ownService = { kind: 'podman', targetName: 'podman', text: 'podman system service' } as const;
+  const childService = { kind: 'podman', targetName: 'podman', text: 'podman system service' } as const;
   try {
     const service = await startPodmanService(host.env);
-    const candidate = { ...ownService, endpoint: { socketPath: service.socketPath } };
+    const candidate = { ...childService, endpoint: { socketPath: service.socketPath } };
     let result = await probeEngine(candidate, host);
-    // `silent` means unresponsive. On a busy machine, a service that has just started can miss the first deadline, so
-    // probe once more.
-    if (isProbeFailure(result) && result.outcome === 'silent') result = await probeEngine(candidate, host);
+    const hasTimedOut = isProbeFailure(result) && result.outcome === 'silent';
+    // On a busy machine, a service that has just started can miss the first deadline, so probe once more.
+    if (hasTimedOut) result = await probeEngine(candidate, host);
     if (isProbeFailure(result)) {
       await service.close();
       return result;
     }
-    const detected = await createDetectedEngine(host, candidate, result, tried);
+    const detected = await createDetectedEngine(host, candidate, result, earlierFailures);
     const redetect = async () =>
       probeCandidates(host, await findTargetCandidates(host, 'podman'), /* canStartPodman */ true);
     return { ...detected, redetect, close: () => detected.close().then(() => service.close()) };
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
     const reason = [error.message, error.detail].filter(Boolean).join(' ');
-    return { ...ownService, outcome: 'silent', reason };
+    return { ...childService, outcome: 'silent', reason };
   }
 }
 

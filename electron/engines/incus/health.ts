@@ -18,8 +18,7 @@ interface ServerResponse {
 const timeoutMs = 6000;
 
 /**
- * What a health check learns about an Incus cluster. Each unsupported feature in `unsupportedFeatures` is also a note
- * in `health`.
+ * What a health check learns about an Incus cluster. `health` repeats the unsupported features as notes for the user.
  */
 export interface ClusterFacts {
   readonly health: EngineHealth;
@@ -32,8 +31,8 @@ export interface ClusterFacts {
  * @throws LabError 'engine/*'
  */
 export async function readClusterHealth(api: IncusApi): Promise<ClusterFacts> {
-  const what = 'read the version of Incus';
-  const server = await api.json<ServerResponse>({ method: 'GET', path: '', timeout: timeoutMs, purpose: what });
+  const purpose = 'read the version of Incus';
+  const server = await api.json<ServerResponse>({ method: 'GET', path: '', timeout: timeoutMs, purpose: purpose });
   if (server.auth !== 'trusted')
     throw new LabError('engine/denied', 'The Incus cluster does not know the certificate of this computer any more.', {
       fix: 'Remove the remote, and add it again with a new token.',
@@ -52,7 +51,7 @@ export async function readClusterHealth(api: IncusApi): Promise<ClusterFacts> {
   api.timeoutFactor = Math.min(Math.max(configuredFactor, 1), maxTimeoutFactor);
   const onlineHosts = hosts.filter(({ isOnline }) => isOnline);
   const version = server.environment?.server_version ?? null;
-  const lacks = [...checkHosts(hosts), ...checkProject(api.project, project.config)];
+  const unsupportedFeatures = [...checkHosts(hosts), ...checkProject(api.project, project.config)];
   const health: EngineHealth = {
     state: 'ready',
     engine: 'incus',
@@ -63,30 +62,40 @@ export async function readClusterHealth(api: IncusApi): Promise<ClusterFacts> {
     tried: [`${api.addresses[0]}: responds`],
     message: `Incus ${version} is ready: ${onlineHosts.length} of ${hosts.length} ${plural(hosts.length, 'host', 'hosts')}, project ${api.project}.`,
     fix: '',
-    ...buildHealthNotes(lacks),
+    ...buildHealthNotes(unsupportedFeatures),
   };
-  return { health, unsupportedFeatures: lacks };
+  return { health, unsupportedFeatures: unsupportedFeatures };
 }
 
-/** Reports offline hosts. New nodes go to the other hosts, so creating nodes is only unsupported if all are offline. */
+/**
+ * Reports offline hosts. New nodes go to the other hosts, so the ability to create nodes is lost only if all are
+ * offline.
+ */
 function checkHosts(hosts: readonly ClusterHost[]): readonly UnsupportedFeature[] {
   const offlineHosts = hosts.filter(({ isOnline }) => !isOnline);
   if (offlineHosts.length === 0) return [];
   const message = `${formatList(offlineHosts.map(({ name }) => name))} ${plural(offlineHosts.length, 'does', 'do')} not respond.`;
-  const abilities = offlineHosts.length === hosts.length ? (['nodes'] as const) : [];
-  return [{ abilities, message, why: offlineHosts.map((host) => `${host.name}: ${host.message}`).join('\n'), fix: '' }];
+  const missingAbilities = offlineHosts.length === hosts.length ? (['nodes'] as const) : [];
+  return [
+    {
+      abilities: missingAbilities,
+      message,
+      why: offlineHosts.map((host) => `${host.name}: ${host.message}`).join('\n'),
+      fix: '',
+    },
+  ];
 }
 
 /**
- * Reports two problems of the project's configuration: it has no networks (bridges) for labs, or Quorate may not choose
+ * Reports two possible problems in the project's configuration: it has no networks for labs, or Quorate may not choose
  * the hosts of nodes.
  */
 function checkProject(project: string, config: Readonly<Record<string, string>>): readonly UnsupportedFeature[] {
-  const bridges = (config['restricted.networks.access'] ?? '').split(',').filter((name) => name.trim() !== '');
+  const allowedNetworks = (config['restricted.networks.access'] ?? '').split(',').filter((name) => name.trim() !== '');
   const canChooseHosts = config['restricted'] !== 'true' || config['restricted.cluster.target'] === 'allow';
   const formatSetCommand = (key: string, value: string) => `incus project set ${project} ${key}=${value}`;
   return [
-    ...(bridges.length > 0
+    ...(allowedNetworks.length > 0
       ? []
       : [
           {

@@ -1,10 +1,9 @@
-/**
- * The maximum size of a piece, the unit in which output is queued. Pieces end at a line end if possible, and are passed
- * on or dropped as a whole.
- */
-const pieceBytes = 32 * 1024;
+/** The maximum size of a piece, the unit in which output is queued, passed on and dropped. */
+const maxPieceBytes = 32 * 1024;
 
-/** Dropping stops once this many colour sequences without a reset would have to be preserved. */
+/**
+ * `dropScrolledOut` retains the colour sequences of the text that it drops. It stops when it has more than this many.
+ */
 const maxColourSequences = 100;
 
 const escape = 0x1b;
@@ -12,13 +11,12 @@ const lineFeed = 0x0a;
 
 interface Piece {
   readonly bytes: Uint8Array;
-  /** Number of line feeds. */
   readonly lines: number;
   /**
    * Whether the piece has only text, line ends and colours, and nothing that changes other modes or moves the cursor.
    */
   readonly isPlain: boolean;
-  /** Its colour sequences (SGR), in order, beginning with the last reset if there is one. */
+  /** The piece's colour sequences (SGR), in order. Those before its last reset are left out. */
   readonly colours: readonly Uint8Array[];
   /** Whether the piece resets the colours, which makes all earlier colour sequences irrelevant. */
   readonly resets: boolean;
@@ -31,27 +29,27 @@ interface Piece {
  */
 export class OutputBacklog {
   #pieces: Piece[] = [];
-  #bytes = 0;
-  #lines = 0;
+  #totalBytes = 0;
+  #totalLines = 0;
 
   get bytes(): number {
-    return this.#bytes;
+    return this.#totalBytes;
   }
 
-  /** Whether the oldest piece is one that `dropOld` can drop. */
+  /** Whether the oldest piece is plain, so that it could be dropped. */
   get beginsPlain(): boolean {
     return this.#pieces[0]?.isPlain === true;
   }
 
-  /** Queues output, split into pieces of at most `pieceBytes` that end at a line feed where possible. */
+  /** Queues output, split into pieces of at most `maxPieceBytes` that end at a line feed where possible. */
   push(bytes: Uint8Array): void {
-    const joined = this.#joinLine(bytes);
+    const joined = this.#prependIncompleteLine(bytes);
     for (let from = 0; from < joined.length;) {
-      const chunk = joined.subarray(from, from + pieceBytes);
+      const chunk = joined.subarray(from, from + maxPieceBytes);
       const isLastChunk = from + chunk.length >= joined.length;
       const lastLineFeed = chunk.lastIndexOf(lineFeed);
       const piece = isLastChunk || lastLineFeed === -1 ? chunk : chunk.subarray(0, lastLineFeed + 1);
-      this.#append(analyse(piece));
+      this.#append(buildPiece(piece));
       from += piece.length;
     }
   }
@@ -64,21 +62,20 @@ export class OutputBacklog {
   }
 
   /**
-   * Drops the oldest plain text if at least `lines` line feeds follow it, since it would scroll out of the scrollback
-   * anyway. Its colour sequences are preserved. This matters most for a flood of short lines, which are the slowest for
-   * a screen to process.
+   * Drops the oldest plain pieces as long as `linesToKeep` lines follow them, but retains their colour sequences. This
+   * matters most for a flood of short lines, which are the slowest for a screen to process.
    */
-  dropOld(lines: number): void {
-    let colours: readonly Uint8Array[] = [];
+  dropOld(linesToKeep: number): void {
+    let colourSequences: readonly Uint8Array[] = [];
     for (let oldest = this.#pieces[0]; oldest?.isPlain === true; oldest = this.#pieces[0]) {
-      const wouldScrollOut = this.#lines - oldest.lines >= lines;
-      if (!wouldScrollOut || colours.length > maxColourSequences) break;
+      const wouldScrollOut = this.#totalLines - oldest.lines >= linesToKeep;
+      if (!wouldScrollOut || colourSequences.length > maxColourSequences) break;
       this.take();
-      colours = oldest.resets ? oldest.colours : [...colours, ...oldest.colours];
+      colourSequences = oldest.resets ? oldest.colours : [...colourSequences, ...oldest.colours];
     }
-    if (colours.length === 0) return;
+    if (colourSequences.length === 0) return;
     // Put the dropped pieces' colour sequences back at the front, so that the remaining text has the right colours.
-    const colourPiece = analyse(Buffer.concat(colours));
+    const colourPiece = buildPiece(Buffer.concat(colourSequences));
     this.#pieces.unshift(colourPiece);
     this.#updateTotals(colourPiece, 1);
   }
@@ -89,43 +86,45 @@ export class OutputBacklog {
   }
 
   #updateTotals(piece: Piece, sign: 1 | -1): void {
-    this.#bytes += sign * piece.bytes.length;
-    this.#lines += sign * piece.lines;
+    this.#totalBytes += sign * piece.bytes.length;
+    this.#totalLines += sign * piece.lines;
   }
 
-  /** Moves the incomplete last line of the previous piece before these bytes, so that no colour sequence is split. */
-  #joinLine(bytes: Uint8Array): Uint8Array {
-    const last = this.#pieces.at(-1);
-    const lastLineStart = last === undefined ? 0 : last.bytes.lastIndexOf(lineFeed) + 1;
-    // Leave the previous piece alone if it has no line feed at all, or ends with one.
-    if (last === undefined || lastLineStart === 0 || lastLineStart === last.bytes.length) return bytes;
+  /**
+   * Removes the incomplete last line from the newest piece, and returns that line followed by `bytes`. This ensures
+   * that no colour sequence is split between the two.
+   */
+  #prependIncompleteLine(bytes: Uint8Array): Uint8Array {
+    const newestPiece = this.#pieces.at(-1);
+    const lastLineStart = newestPiece === undefined ? 0 : newestPiece.bytes.lastIndexOf(lineFeed) + 1;
+    // Leave the newest piece alone if it has no line feed at all, or ends with one.
+    if (newestPiece === undefined || lastLineStart === 0 || lastLineStart === newestPiece.bytes.length) return bytes;
     this.#pieces.pop();
-    this.#updateTotals(last, -1);
-    const completeLines = last.bytes.subarray(0, lastLineStart);
-    // A plain piece without colours need not be analysed again.
+    this.#updateTotals(newestPiece, -1);
+    const completeLines = newestPiece.bytes.subarray(0, lastLineStart);
+    // The line count is unchanged, so a plain piece without colours need not be analysed again.
     this.#append(
-      last.isPlain && last.colours.length === 0 ? { ...last, bytes: completeLines } : analyse(completeLines),
+      newestPiece.isPlain && newestPiece.colours.length === 0
+        ? { ...newestPiece, bytes: completeLines }
+        : buildPiece(completeLines),
     );
-    return Buffer.concat([last.bytes.subarray(lastLineStart), bytes]);
+    return Buffer.concat([newestPiece.bytes.subarray(lastLineStart), bytes]);
   }
 }
 
-/**
- * Counts the lines and colour sequences in a piece of output, and determines whether it is plain. Plain text can
- * include the control characters BEL (0x07) to CR (0x0D), and colour sequences (SGR in ECMA-48).
- */
-function analyse(bytes: Uint8Array): Piece {
-  let lines = 0;
+/** Builds a piece from output: counts its lines, collects its colour sequences, and determines whether it is plain. */
+function buildPiece(bytes: Uint8Array): Piece {
+  let lineCount = 0;
   let isPlain = true;
-  let resets = false;
-  let colours: Uint8Array[] = [];
+  let hasColourReset = false;
+  let colourSequences: Uint8Array[] = [];
   for (let index = 0; index < bytes.length; index += 1) {
     const byte = bytes[index] ?? 0;
-    // In UTF-8, 0xC2 begins the C1 control characters.
+    // In UTF-8, 0xC2 can begin a C1 control character, so it does not count as printable.
     const isPrintable = byte >= 0x20 && byte !== 0xc2;
     if (isPrintable) continue;
     const isPlainControl = byte >= 0x07 && byte <= 0x0d; // BEL to CR
-    if (byte === lineFeed) lines += 1;
+    if (byte === lineFeed) lineCount += 1;
     else if (byte === escape) {
       const end = findColourSequenceEnd(bytes, index);
       if (end === -1) isPlain = false;
@@ -133,14 +132,14 @@ function analyse(bytes: Uint8Array): Piece {
         const colour = bytes.subarray(index, end);
         // A reset is `ESC [ m` or `ESC [ 0 m`.
         const isReset = colour.length === 3 || (colour.length === 4 && colour[2] === 0x30);
-        resets ||= isReset;
-        if (isReset) colours = [colour];
-        else colours.push(colour);
+        hasColourReset ||= isReset;
+        if (isReset) colourSequences = [colour];
+        else colourSequences.push(colour);
         index = end - 1;
       }
     } else if (!isPlainControl) isPlain = false;
   }
-  return { bytes, lines, isPlain, colours, resets };
+  return { bytes, lines: lineCount, isPlain, colours: colourSequences, resets: hasColourReset };
 }
 
 /** Returns the end of the colour sequence at `index`, e.g. `ESC [ 1 ; 31 m`; -1 if there is no complete one. */

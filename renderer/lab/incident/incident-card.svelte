@@ -21,11 +21,10 @@
   import WarningText from './warning-text.svelte';
 
   /**
-   * The incident card beside the canvas.
-   * Its upper part has three sections: "What happened" (a timeline), "Why" and "At risk". Its lower part has the
-   * recommended repair, the other safe repairs, the risky repairs, which can lose data, and further effects.
-   * Each warning of the lab is either a cause, which describes a fault itself, or an effect, which follows from the
-   * faults.
+   * The panel beside the canvas that explains an incident. Its upper part has the sections "What happened" (a
+   * timeline), "Why" and "At risk". Its lower part has the recommended repair, the other safe repairs, the risky
+   * repairs, which can lose data, and further effects.
+   * Causes and effects are warnings: a cause describes a fault itself, and an effect follows from the faults.
    */
   interface Props {
     incident: IncidentCardModel;
@@ -35,39 +34,35 @@
   const lab = getLab();
   const incidentState = getIncident();
   const words = labWords.incident;
-  const writing = getWriting();
+  const keepWriting = getWriting();
   const { faults, verdict, risky } = $derived(incident);
   const timeline = $derived(lab.view === null ? [] : buildIncidentTimeline(lab.view, faults, lab.events));
-  const risks = $derived(buildRiskLines(incident.risks, lab.past.shownTime === null ? writing.live : null));
+  const isShowingPresent = $derived(lab.past.shownTime === null);
+  const atRiskLines = $derived(buildRiskLines(incident.risks, isShowingPresent ? keepWriting.live : null));
   const [recommendedRepair, ...otherRepairs] = $derived(incident.safe);
   /** The commands that already have a button in the card. The id of a repair is its command. */
-  const offeredCommands = $derived([...incident.safe, ...risky].map(({ id }) => id));
-  /** The warnings that explain the faults. Link faults contribute only a quote (`linkQuote`). */
-  const causes = $derived(faults.flatMap(({ kind, causes: all }) => (kind === 'links' ? [] : all)));
+  const commandsWithButton = $derived([...incident.safe, ...risky].map(({ id }) => id));
+  /** The causes of all faults except link faults, for which "Why" shows only `linkFaultQuote`. */
+  const causes = $derived(faults.flatMap((fault) => (fault.kind === 'links' ? [] : fault.causes)));
   /**
-   * The effect to show under "Why" if no fault has a cause, as with a kill or a cut. An effect with a quote from the
-   * product is preferred.
+   * The effect to show under "Why" if no fault has a cause, as with a kill or a cut. An effect that quotes the
+   * product's error message is preferred.
    */
-  const leadingEffect = $derived(
+  const effectUnderWhy = $derived(
     causes.length > 0 ? undefined : (incident.effects.find(({ quote }) => quote !== undefined) ?? incident.effects[0]),
   );
-  /**
-   * Whether "Why" includes advice. Advice on an effect is omitted if there is a repair button, because that advice
-   * would compete with the repair of the fault itself.
-   */
-  const hasAdvice = $derived(leadingEffect === undefined || recommendedRepair === undefined);
-  const reasons = $derived(leadingEffect === undefined ? causes : [leadingEffect]);
-  const linkQuote = $derived(faults.find(({ kind }) => kind === 'links')?.causes[0]?.quote);
-  /**
-   * The effects listed in the lower part. `leadingEffect` is already under "Why", so it is repeated here only if it has
-   * advice that "Why" omits.
-   */
+  /** Whether "Why" includes advice. Advice on an effect is omitted if it would compete with the recommended repair. */
+  const hasAdvice = $derived(effectUnderWhy === undefined || recommendedRepair === undefined);
+  const warningsUnderWhy = $derived(effectUnderWhy === undefined ? causes : [effectUnderWhy]);
+  const linkFaultQuote = $derived(faults.find(({ kind }) => kind === 'links')?.causes[0]?.quote);
+  /** The effects listed in the lower part. `effectUnderWhy` is repeated here only if it has advice that "Why" omits. */
   const furtherEffects = $derived(
-    incident.effects.filter((effect) => effect !== leadingEffect || (!hasAdvice && effect.fix !== undefined)),
+    incident.effects.filter((effect) => effect !== effectUnderWhy || (!hasAdvice && effect.fix !== undefined)),
   );
   /** When the first timed link fault heals by itself, or Infinity if no link fault has a duration. */
   const firstLinkFaultEndsAt = $derived(Math.min(...lab.faults.all.map(({ until }) => until ?? Infinity)));
-  const allEndTogether = $derived(lab.faults.all.every(({ until }) => until === firstLinkFaultEndsAt));
+  const hasTimedLinkFault = $derived(firstLinkFaultEndsAt !== Infinity);
+  const linkFaultsEndTogether = $derived(lab.faults.all.every(({ until }) => until === firstLinkFaultEndsAt));
 </script>
 
 <!-- For a repair that types a command into a node's shell, shows that command. -->
@@ -99,29 +94,29 @@
                 </li>
               {/if}
             </ol>
-            {#if firstLinkFaultEndsAt !== Infinity}
+            {#if hasTimedLinkFault}
               <p class="sub t12 figures" role="timer">
-                {labWords.links.bad}: {(allEndTogether ? labWords.links.endsIn : labWords.links.someEndIn)(
+                {labWords.links.bad}: {(linkFaultsEndTogether ? labWords.links.endsIn : labWords.links.someEndIn)(
                   firstLinkFaultEndsAt - lab.now,
                 )}
               </p>
             {/if}
           {/if}
-          {#if reasons.length > 0 || linkQuote !== undefined}
+          {#if warningsUnderWhy.length > 0 || linkFaultQuote !== undefined}
             <h3>{words.why}</h3>
             <div class="why">
-              {#each reasons as warning, index (index)}<WarningText
+              {#each warningsUnderWhy as warning, index (index)}<WarningText
                   {warning}
-                  offered={offeredCommands}
+                  offered={commandsWithButton}
                   {hasAdvice}
                 />{/each}
-              {#if linkQuote !== undefined}<Quote quote={linkQuote} />{/if}
+              {#if linkFaultQuote !== undefined}<Quote quote={linkFaultQuote} />{/if}
             </div>
           {/if}
-          {#if risks.length > 0}
+          {#if atRiskLines.length > 0}
             <h3>{words.atRisk}</h3>
             <ul>
-              {#each risks as { mark, text }, index (index)}<li>
+              {#each atRiskLines as { mark, text }, index (index)}<li>
                   <Mark kind={mark} /><span><Unbroken {text} /></span>
                 </li>{/each}
             </ul>
@@ -152,7 +147,10 @@
             {/each}
           </Fold>
           <Fold title={words.effects} count={furtherEffects.length}>
-            {#each furtherEffects as warning, index (index)}<WarningText {warning} offered={offeredCommands} />{/each}
+            {#each furtherEffects as warning, index (index)}<WarningText
+                {warning}
+                offered={commandsWithButton}
+              />{/each}
           </Fold>
         </div>
       </ScrollPart>

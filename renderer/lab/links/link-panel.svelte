@@ -61,7 +61,7 @@
         </div>
       {/if}
       {#if failure.error !== null}<Failure error={failure.error} />{/if}
-      {#key `${from} ${to}`}<LinkFields {from} {to} present={faults[0]} />{/key}
+      {#key `${from} ${to}`}<LinkFields {from} {to} existingFault={faults[0]} />{/key}
       <div><CaptureButton nodes={[from, to]} /></div>
     {/if}
   </div>

@@ -64,7 +64,7 @@
   }
 </script>
 
-<Section title={words.settings} note={view.recipeTitle} folded>
+<Section title={words.settings} note={view.recipeTitle} startsCollapsed>
   <Facts {facts} />
   {#each multilineSettings as { title, text } (title)}<SettingText {title} {text} />{/each}
 </Section>

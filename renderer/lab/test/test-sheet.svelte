@@ -57,7 +57,7 @@
   </div>
   {#if asked.kind === 'drill'}<DrillForm {view} {asked} {tests} {drills} />
   {:else if asked.kind === 'proof'}<ProofForm {view} {tests} />
-  {:else}<ExperimentForm {view} {asked} {tests} />{/if}
+  {:else}<ExperimentForm {view} preset={asked} {tests} />{/if}
 </Dialog>
 
 <style>

@@ -1,4 +1,4 @@
-/** The texts of the three steps that the user's first lab suggests. */
+/** The texts of the three steps that are suggested in the user's first lab: look, break and repair. */
 export const firstWords = {
   first: {
     name: 'First steps',

@@ -10,21 +10,27 @@ import {
 } from '../../model/recipe-folder.ts';
 import { labNameInput } from '../names.ts';
 
-/** The calls for recipes and their approval. */
+/**
+ * The input schemas of the calls for recipes and their approval. A *version* of a recipe is the content of its folder,
+ * identified by a hash.
+ */
 export const recipeCalls = {
   'recipe.list': v.strictObject({}),
-  /** Reads a recipe folder without running any of it. From then on, this backend knows its hash. */
+  /**
+   * Reads a recipe folder without running any of it. The backend remembers that version, so that later calls can refer
+   * to it by its hash.
+   */
   'recipe.look': recipeSource,
   /**
-   * Allows a version that `recipe.look` has read to run, and stores a copy of it. Until then, calls that need it fail
-   * with `input/unapproved`.
+   * Allows a version to run, and stores a copy of it. `recipe.look` must have read it. Calls that need an unapproved
+   * version fail with `input/unapproved`.
    */
   'recipe.approve': recipeApproval,
   /** Takes an added recipe off the list, and revokes its approvals. Its labs keep working. */
   'recipe.remove': v.strictObject({ name: v.string() }),
   /** Stores the result of `quorate recipe test` for a version. */
   'recipe.keepTest': v.strictObject({ hash: recipeHash, result: recipeTestResult }),
-  /** The version of its recipe that a lab has. */
+  /** Returns the version of the recipe that a lab uses. */
   'lab.recipe': labNameInput,
 } as const;
 

@@ -10,51 +10,52 @@ import { maxStatusChars } from './status-line.ts';
 const killGraceSeconds = 2;
 
 /**
- * The environment variable that passes the status script to the shell. Passed as an argument, the script would match
- * its own `pgrep -f`.
+ * The environment variable that passes the status script to the shell. As an argument, the script's text would be in
+ * the shell's command line, where a `pgrep -f` in the script would match it.
  */
 export const statusScriptVariable = 'QUORATE_STATUS';
 
 /**
- * The marker that ends each run of the script, on both stdout and stderr. On stdout it is followed by a line with the
- * exit code and whether the node is marked as a member.
+ * The text that ends each run of the script, on both stdout and stderr. On stdout, a trailer follows: a line with the
+ * exit code, and with `marked` or `unmarked` for whether the node is set up as a member.
  */
 export const statusRunEndMarker = '\0quorate-status\0';
 
 const endMarkerForPrintf = statusRunEndMarker.replaceAll('\0', '\\000');
 
 /**
- * Shell code that waits for the result of a run, and reads it from descriptor 5 into `_code`. The result is an exit
- * code, or `stays` or `runs` from a resident program (see {@link buildLoop}).
- * After `_limit` seconds, it sets `_code` to `late`, and sends SIGTERM to the script's process group, followed by
- * SIGCONT in case the group is stopped. After the grace period it sends SIGKILL.
+ * Shell code that reads the next message from descriptor 5 into `_code`: an exit code, or the word `stays` or `runs`
+ * from a resident program (see {@link buildLoop}). If nothing comes within `_limit` seconds, it sets `_code` to `late`.
+ * It then sends SIGTERM to the script's process group, SIGCONT in case the group is paused, and SIGKILL after the grace
+ * period.
  */
-const awaitResult = [
+const awaitMessage = [
   'read -r -t "$_limit" -u 5 _code ||',
   `{ _code=late; kill -- "-$_pid"; kill -CONT -- "-$_pid"; read -r -t ${killGraceSeconds} -u 5 || kill -KILL -- "-$_pid"; };`,
 ].join(' ');
 
 /**
  * Returns the program of a script that consists only of `exec PROGRAM…`. Only such a program may become resident, i.e.
- * stay running between polls. Any other script is started again for each poll.
+ * stay running between runs.
  */
 const findSoleProgram = (script: string): string | undefined =>
   /^exec +([\w./-]+)(?: +[\w./=:-]+)*$/.exec(script.trim())?.[1];
 
 /**
- * Builds the shell loop that runs the status script once for each line of stdin. That line holds the timeout in
- * seconds. The loop is a single line, so that errors report the script's own line numbers.
+ * Builds the shell loop that runs the status script once for each line of stdin. Each line holds a timeout in seconds.
+ * The loop's code has no line breaks, so that errors report the script's own line numbers.
  *
  * Descriptors:
- * - 3 first brings in the loop's stdin (see `keepInput`). After that, 3 and 4 are the real stdout and stderr.
+ * - 3 arrives as the caller's stdin (see `passStdinOnFd3`), and is moved to 0.
+ * - 3 and 4 then hold the real stdout and stderr.
  * - 5 carries the script's process id, and then its result, to the loop.
  * - 7 and 6 are the write and read ends of a pipe from the loop to the script.
  *
  * A resident program stays running between runs, to save the cost of starting again:
  * 1. It may stay if its process id and name are in `QUORATE_MAY_STAY`.
  * 2. After a run, it writes `stays` to descriptor 5 instead of exiting with 0.
- * 3. For the next run it receives a line on descriptor 6. It either accepts the run by writing `runs` to descriptor 5,
- *    or exits, and the loop then starts the script afresh.
+ * 3. The loop requests the next run with a line on descriptor 6.
+ * 4. The program accepts by writing `runs` to descriptor 5. If it exits instead, the loop starts the script afresh.
  *
  * `serve_status` in `resources/images/node/root/usr/local/lib/status.pl` is an example.
  */
@@ -66,7 +67,7 @@ const buildLoop = (mayBecomeResident: boolean): string =>
     'while read -r _limit; do',
     `_mark=unmarked; [ ! -e ${memberMarkerFile} ] || _mark=marked;`,
     // If the last run left a resident program, request another run from it.
-    `if [ "$_code" = stays ]; then echo >&7; ${awaitResult} fi;`,
+    `if [ "$_code" = stays ]; then echo >&7; ${awaitMessage} fi;`,
     // Unless a resident program has taken this run, start the script. First drain any line that a killed program left
     // in the pipe, or the next program would take that line for a request.
     'if [ "$_code" != runs ]; then ! read -t 0 -u 6 || read -r -t 1 -u 6;',
@@ -76,17 +77,19 @@ const buildLoop = (mayBecomeResident: boolean): string =>
     '[ ! -r "$BASH_ENV" ] || . "$BASH_ENV"; set -eu -o pipefail;',
     // Run the script with the real stdout and stderr, and then send its exit code to the loop.
     `eval "$${statusScriptVariable}") </dev/null 5>&1 >&3 2>&4 3>&- 4>&- & set +m; wait $!; echo $?);`,
-    `read -r -u 5 _pid; fi; ${awaitResult}`,
-    // If the script was killed, exit with the same code, so that the agent reports whether the OOM killer did it.
+    `read -r -u 5 _pid; fi; ${awaitMessage}`,
+    // If the script died of SIGKILL, exit with the same code. The agent then reports whether the OOM killer sent it.
     `[ "$_code" != ${sigkillExitCode} ] || exit ${sigkillExitCode};`,
     // End both streams with the marker. On stdout, add the result, in which `stays` counts as exit code 0.
     `printf '${endMarkerForPrintf}' >&4; printf '${endMarkerForPrintf}%s\\n' "\${_code/stays/0} $_mark";`,
-    // Resume a stopped program, or it would never see the end of the pipe.
+    // When stdin ends, resume a paused resident program, so that it can see EOF and exit.
     'done; [ "$_code" != stays ] || kill -CONT "$_pid"',
   ].join(' ');
 
-/** Duplicates stdin to descriptor 3, because `as-user` does not pass its stdin on in the nodes of older labs. */
-const keepInput = ['sh', '-c', 'exec "$@" 3<&0', 'sh'];
+/**
+ * An argv prefix that duplicates stdin to descriptor 3. In the nodes of older labs, `as-user` does not pass stdin on.
+ */
+const passStdinOnFd3 = ['sh', '-c', 'exec "$@" 3<&0', 'sh'];
 
 /** The raw result of one run of a status script. */
 export interface StatusScriptRun {
@@ -94,10 +97,7 @@ export interface StatusScriptRun {
   readonly end: number | 'late' | 'flood';
   readonly stdout: string;
   readonly stderr: string;
-  /**
-   * Whether the node has the marker file that shows that it was set up as a member. Null if that could not be
-   * determined.
-   */
+  /** Whether the node is set up as a member, i.e. has `memberMarkerFile`. Null if unknown. */
   readonly isMarked: boolean | null;
 }
 
@@ -108,7 +108,7 @@ export interface StatusScriptRun {
 export class StatusShell {
   #shell: AttachedProcess | null = null;
   #output = { stdout: '', stderr: '' };
-  /** Resolves the current run. It gets null if the node has stopped. */
+  /** Resolves the current run. Null makes `run` throw `node/not-running`. */
   #resolveRun: (run: StatusScriptRun | null) => void = () => {};
   #isClosed = false;
 
@@ -147,10 +147,10 @@ export class StatusShell {
   async #start(): Promise<AttachedProcess> {
     const { status, user } = this.database;
     const program = findSoleProgram(status);
-    // With -p the shell itself does not read the file in BASH_ENV. Each run reads it instead, because what it sets can
-    // change.
+    // With -p, bash does not read the file in BASH_ENV at startup. The loop reads it for each run instead, because its
+    // contents can change.
     const argv = [
-      ...keepInput,
+      ...passStdinOnFd3,
       ...(user === null ? [] : ['as-user', user]),
       'bash',
       '-p',
@@ -183,18 +183,20 @@ export class StatusShell {
    * be.
    */
   #parseOutput(): void {
-    if (this.#output.stdout.length + this.#output.stderr.length > 4 * maxStatusChars) return this.#kill('flood');
+    const outputChars = this.#output.stdout.length + this.#output.stderr.length;
+    if (outputChars > 4 * maxStatusChars) return this.#kill('flood');
     const [stdout = '', trailer = ''] = this.#output.stdout.split(statusRunEndMarker);
-    const [stderr = '', afterMarker] = this.#output.stderr.split(statusRunEndMarker);
-    // The trailer is e.g. `0 marked` or `late unmarked`. The run is complete once both streams have their end marker.
-    const [, code, mark] = /^(\d+|late) (\w+)\n/.exec(trailer) ?? [];
-    if (code === undefined || afterMarker === undefined) return;
-    this.#resolveRun({ end: code === 'late' ? code : Number(code), stdout, stderr, isMarked: mark === 'marked' });
+    const [stderr = '', stderrAfterMarker] = this.#output.stderr.split(statusRunEndMarker);
+    // The trailer is e.g. `0 marked` or `late unmarked`.
+    const [, code, membership] = /^(\d+|late) (\w+)\n/.exec(trailer) ?? [];
+    const haveBothStreamsEnded = code !== undefined && stderrAfterMarker !== undefined;
+    if (!haveBothStreamsEnded) return;
+    this.#resolveRun({ end: code === 'late' ? code : Number(code), stdout, stderr, isMarked: membership === 'marked' });
   }
 
-  #kill(why: 'late' | 'flood'): void {
+  #kill(reason: 'late' | 'flood'): void {
     const shell = this.#shell;
-    this.#releaseShell(why);
+    this.#releaseShell(reason);
     // Close stdin as well, since root may be unable to kill the shell of another user.
     shell?.endInput();
     void shell?.kill();
@@ -202,10 +204,10 @@ export class StatusShell {
 
   /**
    * Forgets the shell and resolves the current run. The next run starts a new shell.
-   * @param end the shell's exit code, or why it was killed. Null makes the run fail as if the node had stopped
+   * @param outcome the shell's exit code, or why it was killed. Null makes the run fail as if the node had stopped
    */
-  #releaseShell(end: StatusScriptRun['end'] | null): void {
+  #releaseShell(outcome: StatusScriptRun['end'] | null): void {
     this.#shell = null;
-    this.#resolveRun(end === null ? null : { ...this.#output, end, isMarked: null });
+    this.#resolveRun(outcome === null ? null : { ...this.#output, end: outcome, isMarked: null });
   }
 }

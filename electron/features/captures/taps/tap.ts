@@ -10,16 +10,16 @@ export interface TapPoint {
   readonly network: string;
 }
 
-/** A frame, and the interface on which it was captured. */
+/** A captured frame, and the interface on which it was captured. "Packet" and "frame" mean the same here. */
 export type TappedPacket = CapturedFrame & TapPoint;
 
-/** A process that writes pcap to stdout, and exits when its input is closed. Its stderr has the format of tcpdump's. */
+/**
+ * The capture process. It writes pcap to stdout, and exits when its input is closed. Its stderr has the format of
+ * tcpdump's.
+ */
 export type TapSource = Omit<AttachedProcess, 'write' | 'resize'>;
 
-/**
- * The limit for frames that wait for the reader. Beyond it the source is paused, so that the kernel drops packets and
- * counts them.
- */
+/** When the queued frames exceed this size, the source is paused, so that the kernel drops packets and counts them. */
 const maxQueuedBytes = 4 * 2 ** 20;
 /** The memory that a queued frame costs in addition to its bytes. */
 const frameOverheadBytes = 200;
@@ -39,11 +39,11 @@ export class PacketTap {
   #queuedBytes = 0;
   #isPaused = false;
   #hasEnded = false;
-  #stopping: Promise<void> | null = null;
+  #shutdownPromise: Promise<void> | null = null;
   #stderr = '';
   #parseError: string | null = null;
-  readonly #listening = deferred<boolean>();
-  readonly #ended = deferred();
+  readonly #whenListening = deferred<boolean>();
+  readonly #whenEnded = deferred();
 
   /** @param onChange called when frames have arrived, and when the source exits */
   constructor(
@@ -53,7 +53,7 @@ export class PacketTap {
   ) {
     const reader = new PcapReader();
     source.onData((bytes) => {
-      if (this.#parseError === null) this.#read(reader, bytes);
+      if (this.#parseError === null) this.#enqueueFrames(reader, bytes);
       onChange();
     });
     source.onError((bytes) => {
@@ -61,8 +61,8 @@ export class PacketTap {
     });
     source.onEnd(() => {
       this.#hasEnded = true;
-      this.#listening.resolve(false);
-      this.#ended.resolve();
+      this.#whenListening.resolve(false);
+      this.#whenEnded.resolve();
       onChange();
     });
   }
@@ -70,7 +70,7 @@ export class PacketTap {
   /**
    * Queues the frames in a chunk of pcap, and pauses the source if the queue is full. Invalid pcap stops the source.
    */
-  #read(reader: PcapReader, bytes: Uint8Array): void {
+  #enqueueFrames(reader: PcapReader, bytes: Uint8Array): void {
     const arrivedAt = performance.now();
     try {
       for (const frame of reader.push(bytes)) {
@@ -81,15 +81,16 @@ export class PacketTap {
       this.#parseError = (error as Error).message;
       this.source.endInput();
     }
-    if (reader.hasReadHeader) this.#listening.resolve(true);
-    if (this.#queuedBytes <= maxQueuedBytes || this.#isPaused || this.#stopping !== null) return;
+    if (reader.hasReadHeader) this.#whenListening.resolve(true);
+    const shouldPause = this.#queuedBytes > maxQueuedBytes && !this.#isPaused && this.#shutdownPromise === null;
+    if (!shouldPause) return;
     this.#isPaused = true;
     this.source.pause();
   }
 
   /** Resolves to true once the source is listening, or to false if it exits before that. */
   get listening(): Promise<boolean> {
-    return this.#listening.promise;
+    return this.#whenListening.promise;
   }
   get hasEnded(): boolean {
     return this.#hasEnded;
@@ -101,7 +102,7 @@ export class PacketTap {
   get head(): { readonly packet: TappedPacket; readonly arrivedAt: number } | undefined {
     return this.#queue[this.#headIndex];
   }
-  /** The source's error messages, without its banner and statistics. */
+  /** The error from parsing the pcap, or else the source's stderr without its banner and statistics. */
   get errorOutput(): string {
     const lines = this.#stderr.split('\n').filter((line) => !/^(tcpdump: listening on|\d+ packets? )/.test(line));
     return this.#parseError ?? lines.join('\n').trim();
@@ -132,15 +133,15 @@ export class PacketTap {
 
   /** Stops the source. The frames that it has written by then can still be taken. */
   stop(): Promise<void> {
-    this.#stopping ??= this.#stop();
-    return this.#stopping;
+    this.#shutdownPromise ??= this.#shutDownSource();
+    return this.#shutdownPromise;
   }
 
   /** Closes the source's input, lets it write its remaining output, and kills it if it outlasts the grace period. */
-  async #stop(): Promise<void> {
+  async #shutDownSource(): Promise<void> {
     if (!this.#hasEnded) this.source.endInput();
     this.#resume();
-    await withFallback(this.#ended.promise, stopGraceMs, undefined);
+    await withFallback(this.#whenEnded.promise, stopGraceMs, undefined);
     try {
       if (!this.#hasEnded) await this.source.kill();
     } finally {

@@ -4,18 +4,20 @@ import type { SkippedNode } from '../../../../shared/model/proof.ts';
 import { findDatabaseLeader } from '../checks/stable.ts';
 
 /**
- * Returns the nodes on which a proof's test client can run while the `killed` ones are down, best first. Followers come
- * first, because they write over the network as other clients do. Then come the leader, members without a responding
- * server, and last those that a cut link separates from the leader.
+ * Returns the nodes on which a proof's writer (its test client) can run while `killedNodes` are down, best first:
+ * 0. Followers, because they write over the network as other clients do.
+ * 1. The leader.
+ * 2. Members without a responding server.
+ * 3. Members that a cut link separates from the leader.
  */
-export function rankWriterNodes(view: LabView, database: string, killed: readonly string[]): readonly string[] {
-  const writtenDatabase = view.databases.find(({ id }) => id === database);
+export function rankWriterNodes(view: LabView, databaseId: string, killedNodes: readonly string[]): readonly string[] {
+  const writtenDatabase = view.databases.find(({ id }) => id === databaseId);
   const replicas = writtenDatabase?.replicas ?? [];
   const leader = writtenDatabase === undefined ? null : findDatabaseLeader(writtenDatabase);
-  // The nodes whose clients can reach the leader. Undefined if no cut link keeps any client away.
-  const { reachedBy } = replicas.find(({ node }) => node === leader) ?? {};
+  // Undefined if the clients of all nodes can reach the leader.
+  const { reachedBy: nodesReachingLeader } = replicas.find(({ node }) => node === leader) ?? {};
   const rank = (name: string) => {
-    const isCutOffFromLeader = name !== leader && reachedBy?.includes(name) === false;
+    const isCutOffFromLeader = name !== leader && nodesReachingLeader?.includes(name) === false;
     if (isCutOffFromLeader) return 3;
     // The kind `none` means that the node has no server of this database.
     const respondingReplica = replicas.find(({ node, kind, answers }) => node === name && kind !== 'none' && answers);
@@ -24,32 +26,32 @@ export function rankWriterNodes(view: LabView, database: string, killed: readonl
   };
   return view.nodes
     .filter(
-      ({ state, cut, auxiliary, outside }) =>
-        state === 'running' && !cut && auxiliary === undefined && outside !== true,
+      ({ state, cut: isCut, auxiliary, outside: isOutsideCluster }) =>
+        state === 'running' && !isCut && auxiliary === undefined && isOutsideCluster !== true,
     )
     .map(({ name }) => name)
-    .filter((name) => !killed.includes(name))
+    .filter((name) => !killedNodes.includes(name))
     .toSorted((a, b) => rank(a) - rank(b));
 }
 
 /**
  * Returns the nodes that a proof kills one after another, and those that it skips. The order keeps the lab unchanged
- * for as long as possible: the leader comes late, since killing it moves the roles, and nodes with a problem come last,
- * since restarting them can end the problem.
- * @param asked the nodes that the user named; empty for all
- * @param troubled nodes with a problem that the view may not show
+ * for as long as possible: the leader comes late, since killing it causes a failover, and nodes with a problem come
+ * last, since restarting them can end the problem.
+ * @param requestedNames the nodes that the user named; empty for all
+ * @param nodesWithStoppedDaemon nodes with a stopped or paused daemon, which the view may not show as a problem
  */
 export function chooseNodesToKill(
   view: LabView,
-  database: string,
+  databaseId: string,
   { asked, troubled }: { readonly asked: readonly string[]; readonly troubled: readonly string[] },
 ): { readonly nodes: readonly string[]; readonly skipped: readonly SkippedNode[] } {
   const requestedNodes = view.nodes.filter(({ name }) => asked.length === 0 || asked.includes(name));
   const skipped = requestedNodes.flatMap((node) => {
-    const why = findSkipReason(node, rankWriterNodes(view, database, [node.name]));
+    const why = findSkipReason(node, rankWriterNodes(view, databaseId, [node.name]));
     return why === null ? [] : [{ node: node.name, why }];
   });
-  const writtenDatabase = view.databases.find(({ id }) => id === database);
+  const writtenDatabase = view.databases.find(({ id }) => id === databaseId);
   const leader = writtenDatabase === undefined ? null : findDatabaseLeader(writtenDatabase);
   const replicas = view.databases.flatMap((one) => one.replicas);
   const hasProblem = (name: string) =>
@@ -62,11 +64,18 @@ export function chooseNodesToKill(
   return { nodes: nodes.toSorted((a, b) => rank(a) - rank(b)), skipped };
 }
 
-/** Returns why a proof does not kill a node, or null if it does. @param writers the nodes that could write meanwhile */
-function findSkipReason({ state, outside, auxiliary, entry }: NodeView, writers: readonly string[]): string | null {
+/**
+ * Returns why a proof does not kill a node, or null if it does.
+ * @param writerNodes the nodes that could run the writer while this one is down
+ */
+function findSkipReason(
+  { state, outside: isOutsideCluster, auxiliary, entry: isClientEntryPoint }: NodeView,
+  writerNodes: readonly string[],
+): string | null {
   if (state !== 'running') return state === 'paused' ? 'it is paused' : 'it is not running';
-  // The headline makes no claim about nodes outside the cluster. It only covers an auxiliary node if clients connect
-  // through that node (`entry`).
-  if (outside === true || (auxiliary !== undefined && entry !== true)) return 'it is not a member';
-  return writers.length === 0 ? 'no other member is left to write from' : null;
+  // The headline makes no claim about nodes outside the cluster. It covers an auxiliary node only if clients connect
+  // through it.
+  if (isOutsideCluster === true || (auxiliary !== undefined && isClientEntryPoint !== true))
+    return 'it is not a member';
+  return writerNodes.length === 0 ? 'no other member is left to write from' : null;
 }

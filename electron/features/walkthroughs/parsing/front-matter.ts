@@ -14,7 +14,7 @@ import { frontMatterShape, defaultNodeKeyPattern } from './front-matter-keys.ts'
 import { listNumberedNodeNames, validateNodeName } from './node-names.ts';
 import type { ProblemCollector } from './problems.ts';
 
-type Values = typeof frontMatterShape.placeholder;
+type FrontMatterValues = typeof frontMatterShape.placeholder;
 type Recipes = RequestContext['recipes'];
 
 /** The validated front matter of a walkthrough. */
@@ -26,7 +26,7 @@ export interface FrontMatter {
   readonly needs: LabNeeds;
   readonly recipe: RecipeInfo;
   readonly defaultNode: string | null;
-  /** The `find` entries: for each variable, the path in the lab's view that yields its node. */
+  /** The entries under the key `find`. Each maps a variable to the path of a node's name in the lab's view. */
   readonly find: Readonly<Record<string, string>>;
   readonly learned: readonly string[];
   /**
@@ -37,9 +37,9 @@ export interface FrontMatter {
 }
 
 /**
- * Parses the front matter, the YAML between the `---` lines at the top of a walkthrough: its title, its duration, and
- * the lab that it needs, in the keys of a lab file. Keys of other programs are skipped. Returns null if the front
- * matter is missing or unreadable, or if its recipe is unknown. Each of these is reported as a validation error.
+ * Parses the front matter: the YAML between the `---` lines at the top of a walkthrough. It has the title, the
+ * duration, and the required lab, which is described as in a lab file. Unknown keys are skipped. Reports a problem and
+ * returns null if the front matter is missing or unreadable, or if its recipe is unknown.
  */
 export function parseFrontMatter(
   yaml: Yaml | undefined,
@@ -53,42 +53,46 @@ export function parseFrontMatter(
   const firstLine = yaml.position?.start.line ?? 1;
   const source = readYaml(yaml.value, firstLine + 1, problems);
   if (source === null) return null;
-  const { value: values, findings } = checkYaml(source, frontMatterShape);
-  const frontMatter = values && buildFrontMatter(values, findings, recipes, problems);
-  for (const { at, message, fix } of findings.errors) problems.add(at, message, fix);
-  for (const { at, message, fix } of findings.warnings) problems.warn(at, message, fix);
+  const { value: values, findings: yamlFindings } = checkYaml(source, frontMatterShape);
+  const frontMatter = values && buildFrontMatter(values, yamlFindings, recipes, problems);
+  for (const { at, message, fix } of yamlFindings.errors) problems.add(at, message, fix);
+  for (const { at, message, fix } of yamlFindings.warnings) problems.warn(at, message, fix);
   return frontMatter;
 }
 
 /**
  * Builds the front matter from its parsed values, and validates the lab that it describes. After an error it continues
  * with a best guess, so that the steps can still be validated. Returns null if no recipe can be determined.
+ * @param yamlFindings locates the YAML keys and collects errors about them, which the caller copies into `problems`
  */
 function buildFrontMatter(
-  values: Values,
-  findings: ValidationFindings,
+  values: FrontMatterValues,
+  yamlFindings: ValidationFindings,
   recipes: Recipes,
   problems: ProblemCollector,
 ): FrontMatter | null {
   const { title, minutes, summary, find, learned, on, vm, nodes: nodeCount, memoryMiB, settings, then } = values;
-  const file = buildLabFile({ recipe: values.recipe, nodes: nodeCount, memoryMiB, settings, then }, findings);
-  if (file.input === null) return null;
-  const input = { ...file.input, ...(on === 'vm' || vm === true ? { on: 'vm' } : {}) };
-  const errors = new ErrorCollector();
-  // Null if `readNeeds` throws; `errors` then has the reasons.
-  const validNeeds = errors.attempt(() => readNeeds(input, recipes), null);
-  for (const { at = findings.getPosition([]), message, fix, reason } of locateRequestErrors(file, errors.all))
+  const labFile = buildLabFile({ recipe: values.recipe, nodes: nodeCount, memoryMiB, settings, then }, yamlFindings);
+  if (labFile.input === null) return null;
+  const needsVms = on === 'vm' || vm === true;
+  const input = { ...labFile.input, ...(needsVms ? { on: 'vm' } : {}) };
+  const requestErrors = new ErrorCollector();
+  // Null if `validateLabNeeds` throws; `requestErrors` then has the reasons.
+  const validNeeds = requestErrors.attempt(() => validateLabNeeds(input, recipes), null);
+  for (const { at = yamlFindings.getPosition([]), message, fix, reason } of locateRequestErrors(
+    labFile,
+    requestErrors.all,
+  ))
     problems.add(at, message, reason === 'no-machines' ? 'Add the line `on: vm`.' : fix);
   const recipe = findIntendedRecipe(input.recipe, recipes);
   if (recipe === undefined) return null;
-  warnOfSkippedKeys(findings, recipe);
+  warnOfSkippedKeys(yamlFindings, recipe);
   const needs = validNeeds ?? { recipe: recipe.kind, nodes: guessNodeCount(nodeCount, recipe) };
   // All names that can stand for a node: `node-1` and so on, and the `find` variables such as `$leader`.
   const nodes = [...listNumberedNodeNames(needs.nodes), ...Object.keys(find).map((name) => `$${name}`)];
-  const defaultNode = readDefaultNode(values.node, findings, { nodes, recipe });
-  const findPosition = (...path: readonly string[]) => findings.getValuePosition(path);
-  // `wasRead` is false for a value that could not be parsed, and has been replaced by a placeholder.
-  const findEntries = Object.entries(find).filter(([name]) => findings.wasRead(['find', name]));
+  const defaultNode = readDefaultNode(values.node, yamlFindings, { nodes, recipe });
+  const findPosition = (...path: readonly string[]) => yamlFindings.getValuePosition(path);
+  const parsedVariablePaths = Object.entries(find).filter(([name]) => yamlFindings.wasRead(['find', name]));
   return {
     title,
     minutes,
@@ -96,16 +100,15 @@ function buildFrontMatter(
     needs,
     recipe,
     defaultNode,
-    find: Object.fromEntries(findEntries),
+    find: Object.fromEntries(parsedVariablePaths),
     learned,
     findPosition,
   };
 }
 
 /**
- * Parses the YAML and reports its syntax errors. Returns null if the errors leave it unclear which lab is meant. An
- * error in the title, summary or description does not affect the lab, so the text is parsed again with those values
- * replaced.
+ * Parses the YAML and reports its syntax errors. Returns null if there is one outside the title, summary and
+ * description. Errors in those three do not affect the lab, so the text is parsed again with dummy values for them.
  */
 function readYaml(text: string, firstLine: number, problems: ProblemCollector): YamlText | null {
   const source = new YamlText(text, { firstLine });
@@ -116,8 +119,8 @@ function readYaml(text: string, firstLine: number, problems: ProblemCollector): 
 }
 
 /**
- * Finds the named recipe, or else the one that was probably meant, so that the steps can be validated in the same pass.
- * `readNeeds` reports the unknown name.
+ * Finds the named recipe, or else the one that was probably meant, so that the steps can still be validated. Does not
+ * report an unknown name, since `validateLabNeeds` does.
  */
 function findIntendedRecipe(name: string, recipes: Recipes): RecipeInfo | undefined {
   const similarName = isRecipePath(name) ? null : didYouMean(name, [...recipes.keys()]);
@@ -126,7 +129,7 @@ function findIntendedRecipe(name: string, recipes: Recipes): RecipeInfo | undefi
 }
 
 /** Returns the number of nodes to assume for a lab whose description is invalid. */
-const guessNodeCount = (value: Values['nodes'], recipe: RecipeInfo) =>
+const guessNodeCount = (value: FrontMatterValues['nodes'], recipe: RecipeInfo) =>
   typeof value === 'number' && Number.isInteger(value) && value > 0 && value <= getNodeLimits(recipe).max
     ? value
     : recipe.defaultNodes;
@@ -134,20 +137,21 @@ const guessNodeCount = (value: Values['nodes'], recipe: RecipeInfo) =>
 /** Validates the key `node`, the node on which commands run by default. Returns null if the key is absent. */
 function readDefaultNode(
   node: string | null,
-  findings: ValidationFindings,
+  yamlFindings: ValidationFindings,
   lab: Parameters<typeof validateNodeName>[1],
 ): string | null {
   if (node === null) return null;
   // The key as the author spelt it, e.g. `defaultNode`, for the position of an error.
-  const key = findings.has(['node'])
+  const key = yamlFindings.has(['node'])
     ? 'node'
-    : (findings.listKeys([]).find((one) => defaultNodeKeyPattern.test(one)) ?? 'node');
-  const problem = /^\d+$/.test(node)
+    : (yamlFindings.listKeys([]).find((one) => defaultNodeKeyPattern.test(one)) ?? 'node');
+  const looksLikeNodeCount = /^\d+$/.test(node);
+  const problem = looksLikeNodeCount
     ? (['`node` is the node on which commands run, e.g. `node-1`.', 'Did you mean "nodes"?'] as const)
     : validateNodeName(node, lab);
   if (problem === null) return node;
-  // The offset 0 places the error at the start of the value.
-  if (findings.wasRead(['node'])) findings.refuse([key], problem, 0);
+  const offsetInValue = 0;
+  if (yamlFindings.wasRead(['node'])) yamlFindings.refuse([key], problem, offsetInValue);
   // Go on with a valid node, so that the commands cause no further errors.
   return 'node-1';
 }
@@ -156,22 +160,22 @@ function readDefaultNode(
  * Warns of unknown keys that look like a setting or a misspelt `summary`. They are not errors, because they could
  * belong to another program.
  */
-function warnOfSkippedKeys(findings: ValidationFindings, recipe: RecipeInfo): void {
-  for (const key of findings.listKeys([]).filter((one) => !Object.hasOwn(frontMatterShape.placeholder, one))) {
+function warnOfSkippedKeys(yamlFindings: ValidationFindings, recipe: RecipeInfo): void {
+  for (const key of yamlFindings.listKeys([]).filter((one) => !Object.hasOwn(frontMatterShape.placeholder, one))) {
     const message = `"${key}" is not a key of ${frontMatterShape.description}. It has no effect here.`;
     if (recipe.parameters.some((parameter) => parameter.key === key))
-      findings.warn([key], [message, 'To set it for the lab, move it below `settings`.']);
-    else if (!findings.has(['summary']) && didYouMean(key, ['summary']) !== null)
-      findings.warn([key], [message, 'Did you mean "summary"?']);
+      yamlFindings.warn([key], [message, 'To set it for the lab, move it below `settings`.']);
+    else if (!yamlFindings.has(['summary']) && didYouMean(key, ['summary']) !== null)
+      yamlFindings.warn([key], [message, 'Did you mean "summary"?']);
   }
 }
 
 /**
- * Validates the lab that the walkthrough needs, and returns it with the recipe, node count and given settings in their
- * validated form. Only a recipe that is given as a folder's path gets a `recipeVersion`.
+ * Validates the lab that the walkthrough needs. Returns the input with its recipe, node count and settings normalised.
+ * Adds a `recipeVersion` only if the recipe is the path of a folder.
  * @throws LabError 'input/*' with all validation errors
  */
-function readNeeds(input: RequestInput, recipes: Recipes): LabNeeds {
+function validateLabNeeds(input: RequestInput, recipes: Recipes): LabNeeds {
   const { recipe, recipeVersion, nodes, settings } = readRequest(input, { recipes, takenNames: [] });
   const version = isRecipePath(input.recipe) && recipeVersion !== undefined ? { recipeVersion } : {};
   const givenSettings = Object.keys(input.settings ?? {}).map((key) => [key, settings[key] ?? ''] as const);

@@ -32,45 +32,48 @@ import { chassisOptionsStep } from '../chassis-options.ts';
 /** Plans the addition of a node to a MicroOVN lab, with MicroOVN's own commands for the token and the join. */
 export function planMicroovnAddMember(lab: OvnLab & { readonly node: string }): readonly Step[] {
   const { request, subnets, image, node } = lab;
-  const { demo } = readMicroovnSettings(request);
-  const labNode = getNodeAddresses(node, subnets);
+  const { demo: hasDemoNetwork } = readMicroovnSettings(request);
+  const nodeAddresses = getNodeAddresses(node, subnets);
   const peer = choosePeer(lab, node);
   const isAlreadyMember = listMicroovnMembers(lab).has(node);
   const mayHaveOldToken = true;
-  const undo = [on(peer, 'microovn', 'cluster', 'remove', node, '--force')];
+  const rollbackCommands = [on(peer, 'microovn', 'cluster', 'remove', node, '--force')];
   return [
-    nodesStep(request, [labNode], microovnNodeKind(request, image)),
-    microovnReadyStep([labNode]),
-    ...(isAlreadyMember ? [] : [microovnTokenStep(peer, node, mayHaveOldToken), microovnJoinStep(node, undo)]),
-    ...microovnSwitchSteps(request, peer, [labNode]),
-    microovnWorkloadStep(request, [labNode]),
+    nodesStep(request, [nodeAddresses], microovnNodeKind(request, image)),
+    microovnReadyStep([nodeAddresses]),
+    ...(isAlreadyMember
+      ? []
+      : [microovnTokenStep(peer, node, mayHaveOldToken), microovnJoinStep(node, rollbackCommands)]),
+    ...microovnSwitchSteps(request, peer, [nodeAddresses]),
+    microovnWorkloadStep(request, [nodeAddresses]),
     chassisOptionsStep(lab, node, 'microovn.'),
-    microovnJoinedStep(node, demo),
-    joinedPacketStep(labNode, getNodeAddresses(peer, subnets)),
+    microovnJoinedStep(node, hasDemoNetwork),
+    joinedPacketStep(nodeAddresses, getNodeAddresses(peer, subnets)),
   ];
 }
 
 /**
  * Plans the removal of a member: runs `microovn cluster remove` on another member (the peer), and removes the
- * container. A member that does not run is removed with `--force`. MicroOVN can then leave its Raft servers and its
- * chassis behind, which are removed with `cluster/kick` and `chassis-del`, as its documentation describes.
+ * container. It adds `--force` if the user forces the removal, or if the member is stopped or too broken to leave.
+ * MicroOVN can then leave the member's Raft servers and chassis behind, so the plan removes them with `cluster/kick`
+ * and `chassis-del`.
  * @throws LabError 'input/invalid' if a database would lose its quorum or its only replica
  */
 export function planMicroovnRemoveMember(lab: OvnLab & RemovalRequest): readonly Step[] {
   const { request, node } = lab;
-  const isForceNeeded = needsForcedRemoval(lab);
-  const { demo } = readMicroovnSettings(request);
+  const isForcedOrTooBroken = needsForcedRemoval(lab);
+  const { demo: hasDemoNetwork } = readMicroovnSettings(request);
   const view = requireView(lab);
   const isRunning = lab.found.nodes.some((found) => found.node === node && found.state === 'running');
-  const usesForce = isForceNeeded || !isRunning;
+  const usesForce = isForcedOrTooBroken || !isRunning;
   assertNotOnlyCentral(view, node, isRunning);
-  // The cluster database keeps its quorum if another member takes over the vote.
+  // `cluster` is MicroOVN's own database. It keeps its quorum if another member takes over the vote.
   const transfersVote = !usesForce && canTransferVote(view, node);
   refuseQuorumLoss(view, node, transfersVote ? ['nb', 'sb'] : ['cluster', 'nb', 'sb']);
   const peer = choosePeer(lab, node);
   const member = view.members.find(({ name }) => name === node);
   const removeCommand = on(peer, 'microovn', 'cluster', 'remove', node, ...(usesForce ? ['--force'] : []));
-  // A daemon that responds removes its own servers from the databases, even with `--force`.
+  // A MicroOVN daemon that responds removes its own servers from the databases, even with `--force`.
   const leavesByItself = !usesForce || (isRunning && member?.status === 'ONLINE');
   const leaveCommands = [
     ...buildKickReplacedCommands(view),
@@ -79,7 +82,9 @@ export function planMicroovnRemoveMember(lab: OvnLab & RemovalRequest): readonly
   ];
   const cleanupCommands = [
     ...(usesForce ? [on(peer, 'microovn.ovn-sbctl', '--timeout=20', '--if-exists', 'chassis-del', node)] : []),
-    ...(demo ? [on(peer, 'microovn.ovn-nbctl', '--timeout=20', '--if-exists', 'lsp-del', getDemoPortName(node))] : []),
+    ...(hasDemoNetwork
+      ? [on(peer, 'microovn.ovn-nbctl', '--timeout=20', '--if-exists', 'lsp-del', getDemoPortName(node))]
+      : []),
   ];
   const stepIfAnyCommands = (id: string, title: string, chain: readonly NodeCommand[]) =>
     chain.length === 0
@@ -91,8 +96,9 @@ export function planMicroovnRemoveMember(lab: OvnLab & RemovalRequest): readonly
             explainFailure: explainMicroovnError,
           }),
         ];
-  const others = lab.found.nodes.map((found) => found.node).filter((name) => name !== node);
-  // If the node runs but does not leave by itself, its ovn-controller would register the chassis again.
+  const remainingNodes = lab.found.nodes.map((found) => found.node).filter((name) => name !== node);
+  // If the node runs but does not leave by itself, its ovn-controller would register the chassis again after
+  // `chassis-del`.
   const mustKillChassis = isRunning && !leavesByItself;
   return [
     ...(mustKillChassis
@@ -109,7 +115,7 @@ export function planMicroovnRemoveMember(lab: OvnLab & RemovalRequest): readonly
       timeout: 60_000,
       nodes: [node],
     },
-    removedStep(others, node),
+    waitUntilRemovedStep(remainingNodes, node),
   ];
 }
 
@@ -138,29 +144,29 @@ function canTransferVote(view: LabView, node: string): boolean {
 }
 
 /** A step that waits until `node` is gone from the members, the databases and the list of chassis. */
-function removedStep(others: readonly string[], node: string): Step {
+function waitUntilRemovedStep(remainingNodes: readonly string[], node: string): Step {
   return {
     kind: 'wait',
     id: `without:${node}`,
     title: `Wait until no database lists ${node}`,
     timeout: 60_000,
     unmet: (view) => describeIncompleteOvnRemoval(view, node),
-    script: others.map((name) => on(name, 'microovn', 'waitready', '--timeout', '60')),
+    script: remainingNodes.map((name) => on(name, 'microovn', 'waitready', '--timeout', '60')),
   };
 }
 
 /**
- * Chooses the member on which the commands about `node` run. The cluster only responds on a member that is ONLINE and
- * not cut off. Among these, a node with replicas of the cluster database and of OVN's databases is preferred, because
- * some commands use local sockets.
+ * Chooses the peer: the member that runs the commands to add or remove `node`. Cluster commands only work on a member
+ * that is ONLINE and not cut off. Some also use local sockets, so a member with replicas of all databases is preferred.
  */
 function choosePeer({ found, view }: CurrentLabState, node: string): string {
   const rank = (name: string) => {
+    const canReachQuorum = findUnreachableQuorum(view, name) === undefined;
     const nodeView = view?.nodes.find((one) => one.name === name);
     const member = view?.members.find((one) => one.name === name);
     // In order of importance. They become the bits of the rank, so each criterion outweighs all later ones together.
     const criteria = [
-      findUnreachableQuorum(view, name) === undefined,
+      canReachQuorum,
       member?.status === 'ONLINE',
       nodeView?.cut !== true,
       member?.role === 'voter' || member?.role === 'stand-by',
@@ -168,8 +174,8 @@ function choosePeer({ found, view }: CurrentLabState, node: string): string {
     ];
     return criteria.reduce((sum, isMet) => sum * 2 + Number(isMet), 0);
   };
-  const running = found.nodes.filter((one) => one.state === 'running' && one.node !== node).map((one) => one.node);
-  const [peer] = running.toSorted((a, b) => rank(b) - rank(a));
+  const runningNodes = found.nodes.filter((one) => one.state === 'running' && one.node !== node).map((one) => one.node);
+  const [peer] = runningNodes.toSorted((a, b) => rank(b) - rank(a));
   if (peer === undefined) throw new LabError('node/not-running', 'No other node is running.');
   return peer;
 }

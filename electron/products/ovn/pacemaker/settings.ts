@@ -6,11 +6,14 @@ import { statsPort } from './haproxy-config.ts';
 
 /** The parsed settings of the recipe `ovn-pacemaker`. */
 export interface PacemakerSettings {
-  /** Corosync's token timeout: the milliseconds without a response after which it considers a node lost. */
+  /** Corosync considers a node lost after this long without a response. */
   readonly token: number;
-  /** The last number of the virtual IP address, or of the balancer's address. */
+  /** The last octet of the shared address, to which clients and backups connect. */
   readonly masterIp: number;
-  /** Whether the address belongs to a load balancer on its own node. If not, it moves with the promoted server. */
+  /**
+   * If true, the shared address belongs to a load balancer on its own node. If false, it is a virtual IP address that
+   * moves with the promoted server.
+   */
   readonly hasLoadBalancer: boolean;
   readonly ovnCtl: string;
   readonly nbPort: number;
@@ -18,9 +21,8 @@ export interface PacemakerSettings {
   readonly nbProtocol: OvsdbTransport;
   readonly sbProtocol: OvsdbTransport;
   readonly manageNorthd: boolean;
-  /** The interval of the servers' inactivity probe, in milliseconds. */
   readonly probeInterval: number;
-  /** The intervals of Pacemaker's monitor operations, in seconds. */
+  /** How often Pacemaker checks the backup servers, the promoted servers and the shared address. */
   readonly monitor: { readonly unpromoted: number; readonly promoted: number; readonly address: number };
   readonly noQuorumPolicy: string;
   readonly demo: boolean;
@@ -190,10 +192,7 @@ export const pacemakerParameters = allParameters.map((one): Parameter =>
   commonKeys.includes(one.key) ? one : { ...one, rare: true },
 );
 
-/**
- * Parses the settings of an existing lab. The number of nodes is not validated: a new lab needs two nodes, but an
- * existing one may have shrunk to one.
- */
+/** Parses the settings of an existing lab. Unlike a new lab, it may have only one node. */
 export function getPacemakerSettings(request: LabRequest): PacemakerSettings {
   return parsePacemakerSettings({ ...request, nodes: Math.max(2, request.nodes) });
 }
@@ -225,7 +224,7 @@ export function parsePacemakerSettings(request: LabRequest): PacemakerSettings {
   const monitor = {
     unpromoted: Number(settings['monitorInterval']),
     promoted: Number(settings['monitorPromoted']),
-    // A lab whose request does not have this setting uses the value from OVN's documentation.
+    // The fallback is the value in OVN's documentation.
     address: Number(settings['monitorAddress'] ?? 30),
   };
   if (monitor.unpromoted === monitor.promoted)
@@ -257,20 +256,19 @@ export function parsePacemakerSettings(request: LabRequest): PacemakerSettings {
 }
 
 /**
- * Checks that the settings work with HAProxy: no TLS, and no database on its statistics port. OVN's documentation says
- * "code for load balancer have been tested to work with tcp protocol", and HAProxy's check uses plain text too.
+ * Checks that the settings work with HAProxy. Its health check uses plain text, which rules out TLS, and no database
+ * may use its statistics port.
  */
-function checkBalancerSettings({ settings }: LabRequest, ...ports: readonly number[]): void {
+function checkBalancerSettings({ settings }: LabRequest, nbPort: number, sbPort: number): void {
   for (const key of ['nb_master_protocol', 'sb_master_protocol'])
     if (settings[key] === 'ssl')
       throw new LabError('input/invalid', 'HAProxy checks the servers in plain text, so they must use tcp.', {
         field: `settings.${key}`,
         fix: 'Use tcp, or address=vip.',
       });
-  const conflictingPortIndex = ports.indexOf(statsPort);
-  if (conflictingPortIndex >= 0)
+  if (nbPort === statsPort || sbPort === statsPort)
     throw new LabError('input/invalid', `HAProxy uses port ${statsPort} for its statistics.`, {
-      field: `settings.${conflictingPortIndex === 0 ? 'nb' : 'sb'}_master_port`,
+      field: `settings.${nbPort === statsPort ? 'nb' : 'sb'}_master_port`,
       ...suggestValue(statsPort + 1),
     });
 }

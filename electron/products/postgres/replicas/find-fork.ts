@@ -6,35 +6,43 @@ import type { LiveWalState } from './read-wal-state.ts';
 
 /**
  * Finds the fork: the point at which the write-ahead logs (WAL) of two replicas diverge.
- * `computeFork` only compares their timeline histories, and can miss twins: two different timelines with the same
- * number, from two promotions at the same position. So this function also compares the first WAL record of the
- * timeline, which has the time of the promotion.
+ * Two promotions at the same position create *twins*: different timelines with the same number. `computeFork` can miss
+ * twins, since it only compares timeline histories. So this function also compares the timeline's first WAL record,
+ * which has the time of the promotion.
  * @throws LabError 'command/timeout'
  */
-export async function findFork(operator: Operator, replica: WalState, other: LiveWalState): Promise<WalFork | null> {
-  const fork = computeFork(replica, other);
+export async function findFork(
+  operator: Operator,
+  replica: WalState,
+  otherReplica: LiveWalState,
+): Promise<WalFork | null> {
+  const fork = computeFork(replica, otherReplica);
   const currentTimeline = replica.history.at(-1);
   if (fork === null || currentTimeline === undefined || fork.isTwin === true) return fork;
-  // The first timeline comes from no promotion, so it has no twin. An earlier fork makes the check unnecessary.
+  // `fork.index` is an index into `replica.history`. The first timeline comes from no promotion, so it has no twin. A
+  // fork before the current timeline makes the check unnecessary.
   const isFirstTimeline = fork.index === 0;
   const forksBeforeCurrentTimeline = fork.index < replica.history.length - 1;
   if (isFirstTimeline || forksBeforeCurrentTimeline) return fork;
-  // Returns null if either record cannot be read.
+  // Compares the first record at or after a position. Returns null if either replica's record cannot be read.
   const hasSameRecord = async (begin: bigint) => {
     const location = { number: currentTimeline.number, begin };
     const [record, otherRecord] = [
       await readFirstRecord(operator, replica.node, location),
-      await readFirstRecord(operator, other.node, location),
+      await readFirstRecord(operator, otherReplica.node, location),
     ];
-    return record === '' || otherRecord === '' ? null : record === otherRecord;
+    const isEitherUnreadable = record === '' || otherRecord === '';
+    return isEitherUnreadable ? null : record === otherRecord;
   };
-  // Compare the timeline's first record. If that record is gone, `computeFork` is trusted, because it has compared the
-  // timeline's length. A crashed primary has no known end of its WAL and so no length. For it, the first record of the
-  // last shared segment (WAL file) is compared instead.
+  // A crashed primary has not recorded where its WAL ends.
   const hasCrashed = replica.isPrimary && replica.end === null;
-  const lastSegmentBegin = ((fork.position - 1n) / replica.segmentBytes) * replica.segmentBytes;
+  const lastSharedWalFileBegin = ((fork.position - 1n) / replica.segmentBytes) * replica.segmentBytes;
   let isSameTimeline = await hasSameRecord(currentTimeline.begin);
-  isSameTimeline ??= hasCrashed ? await hasSameRecord(lastSegmentBegin) : true;
+  if (isSameTimeline === null) {
+    // The first record is gone. Trust `computeFork`, which has compared the timelines' lengths. After a crash it could
+    // not do that, so compare the first record of the last WAL file that both replicas have.
+    isSameTimeline = hasCrashed ? await hasSameRecord(lastSharedWalFileBegin) : true;
+  }
   if (isSameTimeline === null) return { ...fork, mayBeTwin: true };
   return isSameTimeline ? fork : { index: fork.index, position: currentTimeline.begin, isTwin: true };
 }
