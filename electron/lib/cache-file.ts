@@ -4,7 +4,10 @@ import { dirname, join } from 'node:path';
 import zlib from 'node:zlib';
 import { getCacheFolder } from './user-folders.ts';
 
-/** The size of a cache file's header: one CRC-32 over the source and the cached content. */
+/**
+ * The size of a cache file's header: one CRC-32 over the cached content and its *source*, the text that it was made
+ * from.
+ */
 const checksumBytes = 4;
 
 /**
@@ -31,19 +34,19 @@ export function getCacheFilePath(name: string): string | null {
  * Reads a cache file. Returns null unless it is intact, belongs to this user, and was made from the source with this
  * checksum.
  */
-export function readCached(file: string, sourceSum: number): Buffer | null {
+export function readCached(file: string, sourceChecksum: number): Buffer | null {
   return tryOrNull(() => {
     if (!isOwnedByUser(file)) return null;
     const bytes = readFileSync(file);
     const content = bytes.subarray(checksumBytes);
-    return bytes.readUInt32BE() === zlib.crc32(content, sourceSum) ? content : null;
+    return bytes.readUInt32BE() === zlib.crc32(content, sourceChecksum) ? content : null;
   });
 }
 
 /** Writes a cache file. Never throws. */
-export function writeCached(file: string, sourceSum: number, content: Buffer): void {
+export function writeCached(file: string, sourceChecksum: number, content: Buffer): void {
   const bytes = Buffer.concat([Buffer.alloc(checksumBytes), content]);
-  bytes.writeUInt32BE(zlib.crc32(content, sourceSum));
+  bytes.writeUInt32BE(zlib.crc32(content, sourceChecksum));
   tryOrNull(() => {
     mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
     // If two commands write at once, or one is killed, the checksum is wrong and the next command writes it again.

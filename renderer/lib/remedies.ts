@@ -26,10 +26,11 @@ export class RemedyRunner {
       await shell.attempt(shell.client.call('links.heal', { lab }));
       return;
     }
-    if ('nodes' in remedy && remedy.do !== 'restart' && remedy.do !== 'kill') return this.#bringUp(lab, remedy);
+    // The other remedies with `nodes` start, resume or reconnect them.
+    if ('nodes' in remedy && remedy.do !== 'restart' && remedy.do !== 'kill') return this.#bringNodesBack(lab, remedy);
     const failedRun = shell.stores.runs?.find((run) => run.lab === lab && run.state === 'failed');
-    if (failedRun !== undefined && !(await this.#endFailedRun(failedRun))) return;
-    if (remedy.do === 'finish') return this.#finish(lab, remedy.from);
+    if (failedRun !== undefined && !(await this.#releaseFromFailedRun(failedRun))) return;
+    if (remedy.do === 'finish') return this.#finishDeploy(lab, remedy.from);
     // If the failed run suggested this remedy, the lab's screen also shows why that run was refused.
     const isSuggestedByFailedRun = mentionsRemedy(failedRun?.error?.fix ?? '', lab, remedy);
     const refusal = isSuggestedByFailedRun ? (failedRun?.error?.message ?? '') : '';
@@ -41,7 +42,8 @@ export class RemedyRunner {
    * Asks for confirmation if bringing these nodes back would create a second primary, and applies the safe alternative
    * if the user chooses that.
    * @param buttonTitle the title of the button, if it is not that of the remedy
-   * @returns `no` if the caller must not continue
+   * @returns `harmless` if there was nothing to ask, `agreed` if the user confirmed, and `no` if the caller must not
+   *   continue
    */
   async check(lab: string, remedy: NodeRemedy, buttonTitle?: string): Promise<'harmless' | 'agreed' | 'no'> {
     const decision = await confirmNodeReturn(this.shell, lab, remedy, buttonTitle);
@@ -50,16 +52,16 @@ export class RemedyRunner {
     return 'no';
   }
 
-  async #finish(lab: string, from?: number): Promise<void> {
+  async #finishDeploy(lab: string, from?: number): Promise<void> {
     const request = { lab, ...(from === undefined ? {} : { from }) };
-    const started = await this.shell.attempt(this.shell.callApproved('lab.finish', request));
-    if (started === undefined) return;
-    this.shell.followRun(lab, started.runId);
+    const startedRun = await this.shell.attempt(this.shell.callApproved('lab.finish', request));
+    if (startedRun === undefined) return;
+    this.shell.followRun(lab, startedRun.runId);
     this.shell.router.go({ page: 'lab', lab });
   }
 
   /** Starts, resumes or reconnects all nodes of a remedy at once. */
-  async #bringUp(lab: string, remedy: NodeRemedy): Promise<void> {
+  async #bringNodesBack(lab: string, remedy: NodeRemedy): Promise<void> {
     const { shell } = this;
     if ((await this.check(lab, remedy)) === 'no') return;
     const act = (node: string) => shell.attempt(shell.client.call('node.act', { lab, node, action: remedy.do }));
@@ -71,7 +73,7 @@ export class RemedyRunner {
    * keeps what the run has done.
    * @returns whether the lab was released
    */
-  async #endFailedRun({ id, lab }: RunView): Promise<boolean> {
+  async #releaseFromFailedRun({ id, lab }: RunView): Promise<boolean> {
     const { shell } = this;
     const wasKept = await shell.attempt(shell.client.call('run.keep', { runId: id }).then(() => true));
     if (wasKept === true) shell.dismissRun(lab);

@@ -48,15 +48,17 @@ export async function runProveCommand(
   const printProof = (proof: ProofView) => printResult(cli, 'prove', proof, () => formatProofResult(proof));
   // A proof that failed is still printed if it has tested a node or changed the lab.
   const printPartialProof = ({ proof }: RunView) => {
-    if (proof !== undefined && proof.trials.length + proof.restarted.length + proof.restores.length > 0)
-      printProof(proof);
+    if (proof === undefined) return;
+    const hasChangedLab = proof.restarted.length > 0 || proof.restores.length > 0;
+    if (proof.trials.length > 0 || hasChangedLab) printProof(proof);
   };
   const { proof } = await followRun(cli, runId, { keep: true, lines: false, failed: printPartialProof });
   if (proof === undefined) throw new LabError('internal', 'The run has no result of a proof.');
   printProof(proof);
   if (proof.judgement === null) printNote(cli, 'No node could be tried, so nothing is proved.');
   // `too-careful` means that the lab survived more than its headline promised.
-  return proof.judgement === 'right' || proof.judgement === 'too-careful' ? 0 : 1;
+  const hasHeadlineHeld = proof.judgement === 'right' || proof.judgement === 'too-careful';
+  return hasHeadlineHeld ? 0 : 1;
 }
 
 /** Formats a proof: a table with a row per node, the overall result, and what the proof has changed in the lab. */

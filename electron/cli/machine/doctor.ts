@@ -20,16 +20,20 @@ export async function runDoctorCommand(
   options: { readonly clean?: true; readonly links?: true },
 ): Promise<void> {
   const health = await cli.client.call('engine.look', {});
-  const cards = await cli.client.call('recipe.list', {});
-  const images = cards.map(({ kind, image }) => ({ recipe: kind, image }));
+  const recipes = await cli.client.call('recipe.list', {});
+  const images = recipes.map(({ kind, image }) => ({ recipe: kind, image }));
   const isReady = health.state === 'ready';
   const targets = isReady ? await cli.client.call('engine.places', { check: true }) : [];
   const otherTargets = targets.filter(({ isDefault }) => !isDefault);
   const imageRemovals = isReady && options.clean ? await cli.client.call('image.removeOld', {}) : [];
+  // `why` is the reason why an image could not be removed, and is empty on success.
+  const successfulRemovals = imageRemovals.filter(({ why }) => why === '');
+  const failedRemovals = imageRemovals.filter(({ why }) => why !== '');
   const forgottenLabs = options.clean ? await cli.client.call('engine.forget', {}) : [];
   const oldImages = isReady ? await cli.client.call('image.old', {}) : [];
   const snapshots = isReady ? await cli.client.call('snapshot.list', {}) : [];
-  const kernels = await checkKernelSupport(cli, targets, options.links === true);
+  const shouldBuildSidecarImage = options.links === true;
+  const kernels = await checkKernelSupport(cli, targets, shouldBuildSidecarImage);
   const optionalKeys = {
     ...(otherTargets.length === 0 ? {} : { places: targets }),
     ...(options.clean ? { removed: imageRemovals, forgotten: forgottenLabs } : {}),
@@ -39,8 +43,7 @@ export async function runDoctorCommand(
     ...otherTargets.flatMap(formatEngineTarget),
     ...kernels.flatMap(formatKernelSupport),
     ...images.map(({ recipe, image }) => `image of ${recipe}: ${image}`),
-    // `why` says why an image could not be removed, and is empty on success.
-    ...imageRemovals.filter(({ why }) => why === '').map(({ tag }) => `removed ${tag}`),
+    ...successfulRemovals.map(({ tag }) => `removed ${tag}`),
     ...forgottenLabs.map((lab) => `forgot ${lab}, whose engine was removed`),
     ...oldImages.map(formatOldImage),
     ...formatSnapshotUsage(snapshots),
@@ -48,7 +51,6 @@ export async function runDoctorCommand(
   for (const file of await listDamagedFiles(getStateFolder(thisHost()))) printNote(cli, describeDamagedFile(file));
   // The engines that were tried are already printed, so the error leaves them out.
   assertEngineReady({ ...health, tried: [] });
-  const failedRemovals = imageRemovals.filter(({ why }) => why !== '');
   if (failedRemovals.length > 0)
     throw new LabError('engine/refused', failedRemovals.map(({ tag, why }) => `${tag}: ${why}`).join('\n'));
   if (oldImages.some(({ usedBy }) => usedBy.length === 0))

@@ -23,7 +23,7 @@ export class LocalPort {
   #lastReported = '';
 
   /**
-   * @param local the port number, or 0 for any free one
+   * @param localPort the port number, or 0 for any free one
    * @param onClient called with each new socket, which is paused, has `allowHalfOpen` set and has an error listener
    * @param report called with a message whenever the port starts to refuse or to accept connections
    */
@@ -40,14 +40,14 @@ export class LocalPort {
 
   /**
    * Starts listening for the first time.
-   * @param port the port in the node, which the error's fix mentions
+   * @param nodePort the port in the node, which the error's fix mentions
    * @throws LabError 'input/taken'
    */
-  async open(port: number): Promise<void> {
-    const problem = await this.#listen();
-    if (problem !== null) {
-      const fix = `Choose another one with ${port}:LOCAL, or any free one with ${port}:0.`;
-      throw new LabError('input/taken', problem, { field: 'port', fix });
+  async open(nodePort: number): Promise<void> {
+    const listenError = await this.#listen();
+    if (listenError !== null) {
+      const fix = `Choose another one with ${nodePort}:LOCAL, or any free one with ${nodePort}:0.`;
+      throw new LabError('input/taken', listenError, { field: 'port', fix });
     }
     this.local = (this.#server.address() as AddressInfo).port;
   }
@@ -77,12 +77,12 @@ export class LocalPort {
   async #reopen(): Promise<void> {
     if (this.#isReopening || this.#obstacle !== null || this.#server.listening) return;
     this.#isReopening = true;
-    const problem = await this.#listen();
+    const listenError = await this.#listen();
     this.#isReopening = false;
     // An obstacle may have appeared while the port was being opened.
     if (this.#obstacle !== null) return void this.#server.close();
-    this.#reportState(problem === null ? 'accepts connections.' : `is not forwarded. ${problem}`);
-    if (problem !== null) setTimeout(() => void this.#reopen(), retryIntervalMs).unref();
+    this.#reportState(listenError === null ? 'accepts connections.' : `is not forwarded. ${listenError}`);
+    if (listenError !== null) setTimeout(() => void this.#reopen(), retryIntervalMs).unref();
   }
 
   /** Starts listening. @returns null on success, otherwise a sentence that says why the port cannot be used */

@@ -15,23 +15,23 @@ import type { LabWatch } from './lab-watch.ts';
 import { findLabRecipe, type Catalogue } from '../recipes/catalogue.ts';
 
 /**
- * Builds a lab's entry for lists, from the engine's listing (`found`) and the lab's last observation (`lastSeen`).
- * Without an observation, the entry has no databases, and only the warnings about lack of memory.
+ * Builds a lab's entry for lists, from the engine's listing and the lab's last observation. Without an observation, the
+ * entry has no databases, and only the warnings about lack of memory.
  */
 export function buildLabSummary(
   name: string,
-  found: FoundResources,
+  listing: FoundResources,
   watch: Pick<LabWatch, 'runId' | 'lastSeen'> | null,
   recipes: Catalogue,
   exitTracker: NodeExitTracker,
 ): LabSummary {
-  const request = readRequestOrGuess(name, found);
-  const recipe = findLabRecipe(recipes, request, found);
-  const engineTarget = getEngineTarget(found);
+  const request = readRequestOrGuess(name, listing);
+  const recipe = findLabRecipe(recipes, request, listing);
+  const engineTarget = getEngineTarget(listing);
   const runId = watch?.runId ?? null;
-  const lastSeen = watch?.lastSeen ?? null;
+  const lastObservation = watch?.lastSeen ?? null;
   const stateWithoutObservation = deriveLabState(
-    found.nodes,
+    listing.nodes,
     /* observations */ null,
     runId,
     recipe?.formsCluster?.(request) ?? true,
@@ -40,21 +40,22 @@ export function buildLabSummary(
     name,
     recipe: request.recipe,
     recipeTitle: recipe?.info.title ?? request.recipe,
-    createdAt: getLabCreationTime(found),
-    nodes: found.nodes.map((node) => ({
+    createdAt: getLabCreationTime(listing),
+    nodes: listing.nodes.map((node) => ({
       name: node.node,
       state: node.state,
       cut: isNodeDisconnected(node),
       ...getAuxiliaryFields(node, recipe?.info.entryRole),
-      ...(lastSeen?.outside.includes(node.node) === true ? { outside: true as const } : {}),
+      // `outside` marks a node that is not a member of the cluster.
+      ...(lastObservation?.outside.includes(node.node) === true ? { outside: true as const } : {}),
       ...(node.host === undefined ? {} : { host: node.host }),
     })),
-    databases: lastSeen?.databases ?? [],
-    state: stateWithoutObservation === 'unknown' ? (lastSeen?.state ?? 'unknown') : stateWithoutObservation,
+    databases: lastObservation?.databases ?? [],
+    state: stateWithoutObservation === 'unknown' ? (lastObservation?.state ?? 'unknown') : stateWithoutObservation,
     runId,
-    ...readLabOwner(found),
-    warnings: lastSeen?.warnings ?? outOfMemoryWarnings(found.nodes, exitTracker),
-    ...(lastSeen?.saving === undefined ? {} : { saving: lastSeen.saving }),
+    ...readLabOwner(listing),
+    warnings: lastObservation?.warnings ?? outOfMemoryWarnings(listing.nodes, exitTracker),
+    ...(lastObservation?.saving === undefined ? {} : { saving: lastObservation.saving }),
     ...(engineTarget === undefined ? {} : { place: engineTarget.name }),
   };
 }

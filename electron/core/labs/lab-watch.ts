@@ -66,8 +66,8 @@ const lingerMs = 5000;
 /**
  * Manages the observation of one lab: runs its observers while it has watchers (subscribers), builds its views, and
  * sends them to the watchers. Three things count as a change: a new listing from the engine, the start or end of a run,
- * and a report from an observer. After a change and a throttling delay, `#push` builds a view, records it, and sends
- * it.
+ * and a report from an observer. After a change and a throttling delay, `#publishView` builds a view, records it, and
+ * sends it.
  */
 export class LabWatch {
   readonly #watchers = new Set<LabWatcher>();
@@ -77,7 +77,7 @@ export class LabWatch {
   #isDeploy = false;
   #observers: LabObservers | null = null;
   /** Holds a warning back until its problem has persisted for a while. */
-  #debouncer = new ProblemDebouncer(() => this.#changed());
+  #debouncer = new ProblemDebouncer(() => this.#scheduleView());
   /** The part of the last observed view that the list of labs shows. */
   #lastSeen: LastSeen | null = null;
   /** Remembers which databases have ever been writable. */
@@ -87,7 +87,7 @@ export class LabWatch {
   readonly #healedLinks = new HealedLinks();
   /** Keeps the error texts that warnings quote from changing with each poll. */
   readonly #quotes = new QuoteStabiliser();
-  readonly #throttle = new ViewThrottle(() => this.#push());
+  readonly #throttle = new ViewThrottle(() => this.#publishView());
   #closeTimer: NodeJS.Timeout | null = null;
 
   constructor(private readonly dependencies: LabWatchDependencies) {
@@ -129,7 +129,7 @@ export class LabWatch {
 
   /** The warnings of the product's observer, without secrets. */
   get productWarnings(): readonly Warning[] {
-    return this.#observations()?.warnings ?? [];
+    return this.#readObservations()?.warnings ?? [];
   }
 
   /** True while a warning that is not in the last view may still appear. */
@@ -144,9 +144,10 @@ export class LabWatch {
     this.#isDeploy = isDeploy;
     this.#resources.expectRemoval(removed);
     this.#resources.forgetLostNodes();
-    // `null`: no other process is changing the lab, so views need not wait for the initial poll for such changes.
-    this.#observers?.followOpenRuns(runId, /* assumed warning */ null);
-    this.#changed();
+    // No other process is changing the lab, so there is no warning about that, and views need not wait for a poll to
+    // say so.
+    this.#observers?.followOpenRuns(runId, /* initial warning */ null);
+    this.#scheduleView();
   }
 
   /** Takes the engine's latest listing of the lab's containers and networks. */
@@ -156,7 +157,7 @@ export class LabWatch {
     this.#hasExisted ||= !this.#resources.isEmpty;
     this.#observers?.openRuns?.poll();
     if (this.isWatched || this.#observers !== null) this.#observe();
-    this.#changed();
+    this.#scheduleView();
   }
 
   /** Adds a watcher, and sends it the current view. Returns a function that removes the watcher. */
@@ -165,8 +166,7 @@ export class LabWatch {
     if (this.#closeTimer !== null) clearTimeout(this.#closeTimer);
     this.#closeTimer = null;
     this.#observe();
-    // No view is sent while it is unknown whether a node is paused by a snapshot or by a fault.
-    const view = this.#observers?.snapshot?.isKnown === false ? null : this.view();
+    const view = this.#isSnapshotStateUnknown ? null : this.view();
     if (view !== null) watcher.onView(view);
     return () => {
       if (!this.#watchers.delete(watcher) || this.isWatched) return;
@@ -179,7 +179,7 @@ export class LabWatch {
    * Builds the current view from the engine's listing and the observations, and then adjusts its warnings. Returns null
    * if the lab has no containers or networks.
    */
-  view(observations = this.#observations()): LabView | null {
+  view(observations = this.#readObservations()): LabView | null {
     const { lab, exitTracker, now } = this.dependencies;
     if (this.#resources.isEmpty) return null;
     const { found, nodes, links, request, recipe } = this.#resources;
@@ -203,10 +203,11 @@ export class LabWatch {
       now: now(),
     });
     const view = this.#healedLinks.explain(this.#observers?.openRuns?.mark(baseView) ?? baseView);
-    const roles = networks.map(({ role }) => role);
+    const networkRoles = networks.map(({ role }) => role);
     // Only recipes with `upgrade` store their data in volumes, so only they can create a missing container again. That
     // needs the lab's subnets.
-    const subnets = recipe?.upgrade === undefined ? null : deriveLabSubnets(found, roles);
+    const canRecreateContainers = recipe?.upgrade !== undefined;
+    const subnets = canRecreateContainers ? deriveLabSubnets(found, networkRoles) : null;
     const finalView = this.#postProcess(subnets === null ? view : withLostContainers(view, found, subnets));
     viewChannel.publish({ view: finalView, found, observations } satisfies ViewSources);
     return finalView;
@@ -251,7 +252,7 @@ export class LabWatch {
    * servers have the role in which they would start, and an outage is marked as expected if the database has never been
    * writable. Returns null while the lab is not observed.
    */
-  #observations(): Observations | null {
+  #readObservations(): Observations | null {
     const observations = this.#observers?.product.current() ?? null;
     if (observations === null) return null;
     const { databases, warnings } = this.#quotes.stabilise(observations, this.dependencies.now());
@@ -265,7 +266,7 @@ export class LabWatch {
     if (found.nodes.length === 0) return;
     if (this.#observers === null) {
       if (recipe === undefined) return;
-      this.#observers = new LabObservers(this.dependencies, this.#resources, recipe, () => this.#changed());
+      this.#observers = new LabObservers(this.dependencies, this.#resources, recipe, () => this.#scheduleView());
       this.#observers.followOpenRuns(this.#runId);
     }
     this.#observers.followNodes({ needsUsage: [...this.#watchers].some(({ usage }) => usage) });
@@ -279,13 +280,18 @@ export class LabWatch {
     this.#observers.close();
     this.#observers = null;
     this.#debouncer.close();
-    this.#debouncer = new ProblemDebouncer(() => this.#changed());
+    this.#debouncer = new ProblemDebouncer(() => this.#scheduleView());
     // Without observers, the end of a snapshot or of another process's run would never be noticed, so forget that
     // state.
     if (this.#lastSeen?.saving !== undefined || isChangedByOtherProcess(this.#lastSeen ?? {})) this.#lastSeen = null;
   }
 
-  #changed(): void {
+  /** True while it is unknown whether a snapshot or a fault has paused a node. No view is sent during that time. */
+  get #isSnapshotStateUnknown(): boolean {
+    return this.#observers?.snapshot?.isKnown === false;
+  }
+
+  #scheduleView(): void {
     if (this.isWatched || this.#observers !== null) this.#throttle.schedule(this.#getViewDemand());
   }
 
@@ -304,9 +310,9 @@ export class LabWatch {
   }
 
   /** Builds a view, records it, and sends it to all watchers. */
-  #push(): void {
-    if (this.#observers?.snapshot?.isKnown === false) return;
-    const observations = this.#observations();
+  #publishView(): void {
+    if (this.#isSnapshotStateUnknown) return;
+    const observations = this.#readObservations();
     const view = this.view(observations);
     if (view === null) return;
     if (view.observed) {

@@ -28,23 +28,22 @@ export class PastViews {
   #storedChars = 0;
   #lastFingerprint: string | null = null;
 
-  /** @param limit in characters of JSON */
   constructor(private readonly limit = maxStoredChars) {}
 
-  /** Stores a view. @param since when it became valid. Stored views that are later than this are dropped */
-  store(view: LabView, since = view.at): void {
+  /** Stores a view. Stored views that are later than `validFrom` are dropped. */
+  store(view: LabView, validFrom = view.at): void {
     const fingerprint = JSON.stringify(view, (key, value: unknown) =>
       timestampKeys.has(key) || metricKeys.has(key) ? undefined : value,
     );
     if (fingerprint === this.#lastFingerprint) return;
     this.#lastFingerprint = fingerprint;
     const text = JSON.stringify(view, (key, value: unknown) => (metricKeys.has(key) ? null : value));
-    // Drop the stored views that are later than `since`. An empty list ends the loop.
-    while ((this.#views.at(-1)?.at ?? since) > since) {
+    const isSuperseded = (stored: StoredView | undefined) => stored !== undefined && stored.at > validFrom;
+    while (isSuperseded(this.#views.at(-1))) {
       const superseded = this.#views.pop();
       this.#storedChars -= superseded?.text?.length ?? 0;
     }
-    this.#push({ at: since, text });
+    this.#push({ at: validFrom, text });
   }
 
   /** Marks the end of observation. */

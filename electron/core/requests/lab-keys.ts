@@ -5,20 +5,20 @@ import { listShape, transformShape, refineShape, type YamlShape } from '../../li
 import { amountShape, settingValue, settingValues, rawTextShape, booleanShape } from '../../lib/files/shape/values.ts';
 
 /**
- * The shape of an amount that `readRequest` validates later. An invalid value is passed on as it was typed, because the
- * limits depend on the recipe, and a command line option can override the value.
+ * The shape of an amount that `readRequest` validates later, because the limits depend on the recipe, and a command
+ * line option can override the value. An invalid value is passed on as it was typed.
  */
 function deferredAmount(limits: AmountSpec): YamlShape<number | string> {
   const { description, schema } = amountShape(limits);
-  const typed = transformShape(settingValue, (value) => {
+  const lenientShape = transformShape(settingValue, (value) => {
     const parsed = parseAmount(value, limits);
     if ('value' in parsed) return parsed.value;
     return typeof value === 'number' ? value : String(value);
   });
-  return { ...typed, description, schema };
+  return { ...lenientShape, description, schema };
 }
 
-const action = refineShape(
+const followUpShape = refineShape(
   section(
     'an action of `then`',
     {
@@ -28,12 +28,15 @@ const action = refineShape(
     },
     { synonyms: { action: 'do', node: 'on', settings: 'with' } },
   ),
-  { do: '' },
+  /* placeholder for an unreadable action */ { do: '' },
   // An invalid action stays in the list, so that the ones after it keep their numbers.
   (values, location) => ({ do: '', ...pickWrittenValues(values, location) }),
 );
 
-/** The keys that describe a lab, in a lab file and in the front matter of a walkthrough. */
+/**
+ * The keys that describe a lab, in a lab file and in the front matter of a walkthrough. The second argument of
+ * `optional` is the value of a missing key.
+ */
 export const labKeys = {
   recipe: required(
     rawTextShape,
@@ -55,7 +58,7 @@ export const labKeys = {
     'Values for the settings of the recipe. A choice can also be written as its title in the app, e.g. `tls` for `ssl`.',
   ),
   then: optional(
-    listShape(action, 'a list of actions', { max: maxFollowUpActions }),
+    listShape(followUpShape, 'a list of actions', { max: maxFollowUpActions }),
     null,
     `Up to ${maxFollowUpActions} actions that run one after another once the lab is healthy.`,
   ),
@@ -64,7 +67,7 @@ export const labKeys = {
 /** Other names that people write for {@link labKeys}, and the key that each one means. */
 export const labSynonyms = { memory: 'memoryMiB', mem: 'memoryMiB', ram: 'memoryMiB' };
 
-const { recipe, then, ...others } = labKeys;
+const { recipe, then, ...sizeAndSettingKeys } = labKeys;
 
 /** The schema of a lab file, which has the same options as `quorate deploy`. */
 export const labFileShape = section(
@@ -76,7 +79,7 @@ export const labFileShape = section(
       null,
       'The name of the lab: at most 32 lower-case letters, digits and `-`. Default: the next free name.',
     ),
-    ...others,
+    ...sizeAndSettingKeys,
     on: optional(
       rawTextShape,
       null,

@@ -17,8 +17,8 @@ export interface NodeImage {
 }
 
 /**
- * The images that a lab's nodes can run: the recipe's usual image, and the upgrade image that an upgrade switches to.
- * `upgradedNodes` names the nodes that already run the upgrade image.
+ * The images that a lab's nodes can run: the recipe's default image, and the one that an upgrade switches to.
+ * `upgradedNodes` already run the latter.
  */
 export interface LabImages {
   readonly defaultImage: NodeImage;
@@ -34,13 +34,13 @@ export async function getLabImages(
   { request, found }: Pick<LabContext, 'request'> & { readonly found: Pick<FoundResources, 'nodes'> },
 ): Promise<LabImages> {
   const resolveImage = async (folder: string): Promise<NodeImage> => ({ folder, tag: await images.tag(folder) });
-  const usual = await resolveImage(getNodeImageName(recipe, request));
-  if (recipe.upgrade === undefined) return { defaultImage: usual, upgradeImage: null, upgradedNodes: [] };
-  const next = await resolveImage(recipe.upgrade.image);
+  const defaultImage = await resolveImage(getNodeImageName(recipe, request));
+  if (recipe.upgrade === undefined) return { defaultImage: defaultImage, upgradeImage: null, upgradedNodes: [] };
+  const upgradeImage = await resolveImage(recipe.upgrade.image);
   return {
-    defaultImage: usual,
-    upgradeImage: next,
-    upgradedNodes: listNodesWithImage(found.nodes, await engine.images.list(), next),
+    defaultImage: defaultImage,
+    upgradeImage: upgradeImage,
+    upgradedNodes: listNodesWithImage(found.nodes, await engine.images.list(), upgradeImage),
   };
 }
 
@@ -72,12 +72,12 @@ export function chooseNewNodeImage(
   { defaultImage, upgradeImage, upgradedNodes }: LabImages,
 ): NodeImage {
   if (upgradeImage === null || upgradedNodes.length === 0) return defaultImage;
-  const older = nodes.map(({ node }) => node).filter((node) => !upgradedNodes.includes(node));
-  if (older.length === 0) return upgradeImage;
-  const names = formatList(older);
+  const outdatedNodes = nodes.map(({ node }) => node).filter((node) => !upgradedNodes.includes(node));
+  if (outdatedNodes.length === 0) return upgradeImage;
+  const names = formatList(outdatedNodes);
   throw new LabError(
     'input/invalid',
-    `${names} still ${plural(older.length, 'has', 'have')} the older version. No node can join until the upgrade is complete.`,
+    `${names} still ${plural(outdatedNodes.length, 'has', 'have')} the older version. No node can join until the upgrade is complete.`,
     { field: 'node', fix: `Upgrade ${names}, then add a node.` },
   );
 }

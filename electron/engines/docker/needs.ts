@@ -136,15 +136,15 @@ export const buildNetworkSysctls = ({ ipv6 }: Pick<NodeSpec, 'ipv6'>, cli: strin
     ? { 'net.ipv6.conf.default.disable_ipv6': '0', 'net.ipv6.conf.lo.disable_ipv6': '0' }
     : {};
 
-function buildPodmanMaskOptions(proc: Grant['proc']): readonly string[] {
-  if (proc === undefined) return [];
-  return proc === 'all' ? ['unmask=ALL'] : ['unmask=/proc/sys', `mask=${hostSysctlFolders.join(':')}`];
+function buildPodmanMaskOptions(writableProc: Grant['proc']): readonly string[] {
+  if (writableProc === undefined) return [];
+  return writableProc === 'all' ? ['unmask=ALL'] : ['unmask=/proc/sys', `mask=${hostSysctlFolders.join(':')}`];
 }
 
 /** Combines the grants of all needs. */
 function mergeGrants(needs: readonly NodeCapability[]) {
   const selectedGrants = needs.map((need) => grants[need]);
-  const withoutFilter = selectedGrants.some((grant) => grant.withoutFilter);
+  const disablesSeccomp = selectedGrants.some((grant) => grant.withoutFilter);
   return {
     capabilities: selectedGrants.flatMap(({ capabilities }) => capabilities),
     devices: selectedGrants.flatMap(({ device }) => device ?? []),
@@ -153,9 +153,9 @@ function mergeGrants(needs: readonly NodeCapability[]) {
     proc: selectedGrants.some(({ proc }) => proc === 'all')
       ? ('all' as const)
       : selectedGrants.find(({ proc }) => proc)?.proc,
-    withoutFilter,
+    withoutFilter: disablesSeccomp,
     unconfined: [
-      ...(withoutFilter ? ['seccomp=unconfined'] : []),
+      ...(disablesSeccomp ? ['seccomp=unconfined'] : []),
       ...(selectedGrants.some(({ disablesAppArmor }) => disablesAppArmor) ? ['apparmor=unconfined'] : []),
     ],
     sharedMemoryMiB: Math.max(0, ...selectedGrants.map(({ sharedMemoryMiB }) => sharedMemoryMiB ?? 0)),

@@ -27,7 +27,7 @@ export class FolderUpload {
     }
     this.#remainingBytes -= bytes.length;
     if (this.#remainingBytes < 0) throw new LabError('input/invalid', 'A file has more bytes than were announced.');
-    if (bytes.length > 0) frames.push(encodeCopyFrame('B', 0, bytes));
+    if (bytes.length > 0) frames.push(encodeCopyFrame('B', /* mode, unused */ 0, bytes));
     await this.copy.send(Buffer.concat(frames));
   }
 
@@ -47,18 +47,19 @@ export class FolderUpload {
   }
 
   /**
-   * Yields the frames that begin a file or folder (`size` is null), preceded by any parent folders not yet sent.
-   * Browsers report no modes, and need not send a folder before its files.
+   * Yields the frames that begin a file or folder, preceded by any parent folders not yet sent. Browsers need not send
+   * a folder before its files. They report no permissions, so fixed ones are used.
    */
   *#encodeEntry({ path, size }: NonNullable<UploadPart['entry']>): Generator<Buffer> {
+    const isFolder = size === null;
     const names = path.split('/');
     // The last name of a file's path is not a folder. Depth 0 is the destination folder itself.
-    const folderDepth = size === null ? names.length : names.length - 1;
+    const folderDepth = isFolder ? names.length : names.length - 1;
     for (let depth = 0; depth <= folderDepth; depth++) {
       const folder = names.slice(0, depth).join('/');
       if (!this.#sentFolders.has(folder)) yield encodeCopyFrame('D', 0o755, Buffer.from(folder));
       this.#sentFolders.add(folder);
     }
-    if (size !== null) yield encodeCopyFrame('F', 0o644, Buffer.from(path));
+    if (!isFolder) yield encodeCopyFrame('F', 0o644, Buffer.from(path));
   }
 }

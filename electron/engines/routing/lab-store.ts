@@ -25,21 +25,20 @@ const fileSchema = v.object({
  * new process which engines to query, and lets it show the labs of unresponsive engines as unreachable.
  */
 export class LabStore {
-  /**
-   * What this process last wrote, by target name: the space-separated ids of the nodes and networks, and the file's
-   * modification time (`at`).
-   */
-  readonly #written = new Map<string, { readonly ids: string; readonly at: number }>();
+  /** What this process last wrote, by target name. `ids` has the ids of the nodes and networks, separated by spaces. */
+  readonly #lastWrites = new Map<string, { readonly ids: string; readonly at: number }>();
   /** The end of the queue of writes, which run one after the other. */
-  #writing: Promise<void> = Promise.resolve();
+  #writeQueue: Promise<void> = Promise.resolve();
 
   /** @param folder the absolute path of the cache folder */
   constructor(private readonly folder: string) {}
 
   /** Reads the cached labs, keyed by `EngineTarget.name`. Unreadable files are skipped. */
   async read(): Promise<ReadonlyMap<string, FoundResources>> {
-    const names = await readdir(this.folder).catch(() => []);
-    const files = await Promise.all(names.filter((name) => name.endsWith('.json')).map((name) => this.#readFile(name)));
+    const fileNames = await readdir(this.folder).catch(() => []);
+    const files = await Promise.all(
+      fileNames.filter((name) => name.endsWith('.json')).map((name) => this.#readFile(name)),
+    );
     return new Map(files.filter((file) => file !== null));
   }
 
@@ -47,26 +46,26 @@ export class LabStore {
    * Replaces the cached listing of a target, in the background.
    * @param requestedAt when the engine was queried. A file that another process has written since then is newer, and is
    *   left alone
-   * @param isNeeded whether to keep the file even if the target has no labs
+   * @param isEmptyFileNeeded whether to keep the file even if the target has no labs
    */
   write(
     targetName: string,
     { nodes, networks }: FoundResources,
     requestedAt: number,
-    isNeeded: () => Promise<boolean> = () => Promise.resolve(false),
+    isEmptyFileNeeded: () => Promise<boolean> = () => Promise.resolve(false),
   ): void {
     const ids = [...nodes, ...networks].map(({ id }) => id).join(' ');
     const path = this.#getPath(targetName);
-    const write = async () => {
-      const lastWrite = this.#written.get(targetName);
-      const changedAt = await getModifiedAt(path);
+    const updateFile = async () => {
+      const lastWrite = this.#lastWrites.get(targetName);
+      const modifiedAt = await getModifiedAt(path);
       const isUnchanged = lastWrite?.ids === ids;
-      const hasNewerFile = changedAt > requestedAt && changedAt !== lastWrite?.at;
+      const hasNewerFile = modifiedAt > requestedAt && modifiedAt !== lastWrite?.at;
       if (isUnchanged || hasNewerFile) return;
       const hasLabs = ids !== '';
-      const hasFile = changedAt !== 0;
+      const hasFile = modifiedAt !== 0;
       if (!hasLabs && !hasFile) return;
-      if (!hasLabs && !(await isNeeded())) await new StateFile(path).remove();
+      if (!hasLabs && !(await isEmptyFileNeeded())) await new StateFile(path).remove();
       else {
         const file = {
           version: 1,
@@ -80,20 +79,20 @@ export class LabStore {
         // Skip the write if nothing changed, since most commands change no lab and need not wait for the disk.
         if ((await stateFile.read()) !== text) await stateFile.write(text);
       }
-      this.#written.set(targetName, { ids, at: await getModifiedAt(path) });
+      this.#lastWrites.set(targetName, { ids, at: await getModifiedAt(path) });
     };
     // Write errors are ignored: this is only a cache, and the labs are still in their engines.
-    this.#writing = this.#writing.then(write).catch(() => undefined);
+    this.#writeQueue = this.#writeQueue.then(updateFile).catch(() => undefined);
   }
 
   /** Records that a target is about to get a lab, so that the next process queries it even if this one is killed. */
   expectLab(targetName: string): Promise<void> {
-    const write = async () => {
+    const createEmptyFile = async () => {
       const path = this.#getPath(targetName);
       await new StateFile(path).create(JSON.stringify({ version: 1, place: targetName, nodes: [], networks: [] }));
     };
-    this.#writing = this.#writing.then(write).catch(() => undefined);
-    return this.#writing;
+    this.#writeQueue = this.#writeQueue.then(createEmptyFile).catch(() => undefined);
+    return this.#writeQueue;
   }
 
   /** Removes the file of a target that the user has removed. */
@@ -103,7 +102,7 @@ export class LabStore {
 
   /** Resolves when all pending writes have finished. */
   flush(): Promise<void> {
-    return this.#writing;
+    return this.#writeQueue;
   }
 
   #getPath(targetName: string): string {

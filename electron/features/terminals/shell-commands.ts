@@ -50,8 +50,8 @@ export class ShellCommands {
   #watchedCommand: RunningCommand | null = null;
   /** `busy` after Enter, `prompting` between the prompt's mark and its text, and then `idle`. */
   #state: 'busy' | 'prompting' | 'idle' = 'busy';
-  /** The input since the Enter that the shell is working on. */
-  #typed = '';
+  /** The input since the Enter that submitted the current command. */
+  #typedAhead = '';
   #lastExitCode = 0;
   #isCommandRunning = false;
 
@@ -75,7 +75,7 @@ export class ShellCommands {
   input(bytes: Uint8Array): void {
     const text = Buffer.from(bytes).toString();
     if (this.#state === 'busy') {
-      if (this.#typed.length < maxCaptureBytes) this.#typed += text;
+      if (this.#typedAhead.length < maxCaptureBytes) this.#typedAhead += text;
       return;
     }
     // Ignore a bracketed paste (`ESC [200~ … ESC [201~`), since its line ends do not submit a command.
@@ -83,18 +83,18 @@ export class ShellCommands {
     const enterIndex = keys.search(/[\r\n]/);
     if (enterIndex === -1) return;
     this.#state = 'busy';
-    this.#typed = keys.slice(enterIndex + 1);
+    this.#typedAhead = keys.slice(enterIndex + 1);
   }
 
   /** Processes the shell's output. */
   output(bytes: Uint8Array): void {
     const chunk = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
     let rest = this.#partialMark.length === 0 ? chunk : Buffer.concat([this.#partialMark, chunk]);
-    for (let at = rest.indexOf(markPrefix); at !== -1; at = rest.indexOf(markPrefix)) {
-      const end = rest.indexOf(markEnd, at);
+    for (let index = rest.indexOf(markPrefix); index !== -1; index = rest.indexOf(markPrefix)) {
+      const end = rest.indexOf(markEnd, index);
       if (end === -1) break;
-      this.#handleText(rest.subarray(0, at));
-      this.#handleMark(rest.subarray(at + markPrefix.length, end).toString());
+      this.#handleText(rest.subarray(0, index));
+      this.#handleMark(rest.subarray(index + markPrefix.length, end).toString());
       rest = rest.subarray(end + 1);
     }
     const partialStart = findIncompleteMark(rest);
@@ -104,7 +104,7 @@ export class ShellCommands {
 
   /** Call this when the shell has exited. */
   end(): void {
-    this.#finish(null);
+    this.#finishCommand(/* exit code */ null);
     this.#isCommandRunning = false;
     this.#state = 'busy';
   }
@@ -132,9 +132,9 @@ export class ShellCommands {
     // Both `start` and `prompt` end the previous command, because of several pasted commands only the last one is
     // followed by a prompt.
     this.#lastExitCode = getPipelineExitCode(Number(status), pipeStatuses.split(' ').map(Number));
-    this.#finish(this.#lastExitCode);
+    this.#finishCommand(this.#lastExitCode);
     this.#state = kind === 'prompt' ? 'prompting' : 'busy';
-    if (kind === 'prompt') this.#typed = '';
+    if (kind === 'prompt') this.#typedAhead = '';
     this.#isCommandRunning = kind === 'start';
     if (kind !== 'start') return;
     // Strip the entry number that `history` prints first.
@@ -147,27 +147,28 @@ export class ShellCommands {
   }
 
   /** Reports the end of the watched command, if any. An earlier failure within it replaces the exit code. */
-  #finish(exitCode: number | null): void {
+  #finishCommand(exitCode: number | null): void {
     if (this.#watchedCommand === null) return;
     const { onEnd, output, bytes, firstFailureCode } = this.#watchedCommand;
     this.#watchedCommand = null;
+    const hasEarlierFailure = exitCode !== null && firstFailureCode !== 0;
     onEnd({
-      exitCode: exitCode !== null && firstFailureCode !== 0 ? firstFailureCode : exitCode,
-      output: bytes > maxCaptureBytes ? null : extractPrintedText(Buffer.concat(output).toString(), this.#typed),
+      exitCode: hasEarlierFailure ? firstFailureCode : exitCode,
+      output: bytes > maxCaptureBytes ? null : extractPrintedText(Buffer.concat(output).toString(), this.#typedAhead),
     });
   }
 }
 
 /**
  * Returns the exit code of a command, given its status and those of the programs in its last pipeline.
- * - If the command failed, this is its status.
- * - If it succeeded although the pipeline's last program failed, it only tested the pipeline, e.g. with `!` or `if`.
- *   This is 0.
- * - Otherwise it is the first failure within the pipeline, ignoring SIGPIPE, or else 0.
+ * - A command that failed has its status.
+ * - A command that succeeded although the pipeline's last program failed has 0. It only tested the pipeline, e.g. with
+ *   `!` or `if`.
+ * - Any other command has the first failure within the pipeline, ignoring SIGPIPE, or else 0.
  */
 function getPipelineExitCode(status: number, pipeStatuses: readonly number[]): number {
   if (status !== 0 || pipeStatuses.at(-1) !== 0) return status;
-  return pipeStatuses.find((one) => one !== 0 && one !== brokenPipeExitCode) ?? 0;
+  return pipeStatuses.find((pipeStatus) => pipeStatus !== 0 && pipeStatus !== brokenPipeExitCode) ?? 0;
 }
 
 /** Returns the index of a mark whose end has not arrived yet; the length if there is none. */
@@ -176,7 +177,7 @@ function findIncompleteMark(bytes: Buffer): number {
   // A mark that is still open after the size limit is treated as ordinary text.
   if (markIndex !== -1) return bytes.length - markIndex > maxCaptureBytes ? bytes.length : markIndex;
   // The bytes may end in the middle of the prefix itself.
-  for (let at = Math.max(0, bytes.length - markPrefix.length); at < bytes.length; at += 1)
-    if (bytes[at] === markPrefix[0] && markPrefix.indexOf(bytes.subarray(at)) === 0) return at;
+  for (let index = Math.max(0, bytes.length - markPrefix.length); index < bytes.length; index += 1)
+    if (bytes[index] === markPrefix[0] && markPrefix.indexOf(bytes.subarray(index)) === 0) return index;
   return bytes.length;
 }

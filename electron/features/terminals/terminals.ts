@@ -241,7 +241,7 @@ export class Terminals {
       await this.#startShell(terminal);
     } catch (thrown) {
       const error = toWireError(thrown);
-      // Keep waiting if there is no engine (`onEngineReady` tries again), or if the node is being replaced (the new
+      // Keep waiting if there is no engine (`handleEngineReady` tries again), or if the node is being replaced (the new
       // node's start event tries again).
       if (error.code !== 'engine/unreachable' && !this.#labsBeingReplaced.has(terminal.lab))
         await terminal.close(error);

@@ -20,7 +20,7 @@ export function watchWalkthroughCards(
   let allProgress: AllProgress = {};
   /** The existing labs, or null while the engine has not responded. */
   let labs: readonly LabSummary[] | null = null;
-  /** Each card without its progress, and the IDs of its steps. Null until the files have been read. */
+  /** Each card without its progress. Null until the files have been read. */
   let loadedCards:
     | readonly { readonly card: Omit<WalkthroughCard, 'progress'>; readonly ids: readonly string[] }[]
     | null = null;
@@ -42,39 +42,42 @@ export function watchWalkthroughCards(
     allProgress = await progress.all();
     const names = [...(await files.names()), ...Object.keys(allProgress).filter(isUserWalkthroughPath)];
     // Skip files that cannot be read, because a user's file may have been deleted.
-    const reading = names.map((name) =>
+    const pendingReads = names.map((name) =>
       files.read(name).then(
         (file) => [{ name, ...file }],
         () => [],
       ),
     );
-    const loadedFiles = (await Promise.all(reading)).flat();
-    loadedCards = loadedFiles.flatMap(({ name, walkthrough, shipped }) => {
+    const loadedFiles = (await Promise.all(pendingReads)).flat();
+    loadedCards = loadedFiles.flatMap(({ name, walkthrough, shipped: isShipped }) => {
       // Skip files with validation errors. Tests ensure that the shipped ones have none.
       if (walkthrough === null) return [];
       return [
-        { card: buildWalkthroughCard(name, walkthrough, recipes, shipped), ids: walkthrough.steps.map(({ id }) => id) },
+        {
+          card: buildWalkthroughCard(name, walkthrough, recipes, isShipped),
+          ids: walkthrough.steps.map(({ id }) => id),
+        },
       ];
     });
     publish();
   };
   void load();
-  const unwatch = progress.watch((changed) => {
-    allProgress = changed;
-    const hasNewUserWalkthrough = Object.keys(changed).some(
+  const unwatchProgress = progress.watch((newProgress) => {
+    allProgress = newProgress;
+    const hasNewUserWalkthrough = Object.keys(newProgress).some(
       (name) => isUserWalkthroughPath(name) && loadedCards?.some(({ card }) => card.name === name) === false,
     );
     if (hasNewUserWalkthrough) void load();
     else publish();
   });
-  const unsubscribe = client.subscribe('labs', {}, (changed) => {
-    labs = changed;
+  const unsubscribeFromLabs = client.subscribe('labs', {}, (currentLabs) => {
+    labs = currentLabs;
     publish();
   });
   return () => {
     isSubscribed = false;
-    unwatch();
-    unsubscribe();
+    unwatchProgress();
+    unsubscribeFromLabs();
   };
 }
 
@@ -83,11 +86,20 @@ export function buildWalkthroughCard(
   name: string,
   { title, summary, minutes, needs, steps }: Walkthrough,
   recipes: CardDeps['recipes'],
-  shipped: boolean,
+  isShipped: boolean,
 ): Omit<WalkthroughCard, 'progress'> {
   const recipeTitle = findNeededRecipe(recipes, needs)?.title ?? needs.recipe;
   const group = walkthroughCourse.find((part) => part.names.includes(name))?.title;
-  const card = { name, title, summary, minutes, needs, recipeTitle, steps: steps.map((step) => step.title), shipped };
+  const card = {
+    name,
+    title,
+    summary,
+    minutes,
+    needs,
+    recipeTitle,
+    steps: steps.map((step) => step.title),
+    shipped: isShipped,
+  };
   return group === undefined ? card : { ...card, group };
 }
 
@@ -103,13 +115,15 @@ function summariseProgress(
 ): WalkthroughCard['progress'] {
   const stored = allProgress[name];
   if (stored === undefined) return null;
-  const { lab, step, at, done } = migrateProgress(name, stored);
+  const { lab, step: currentStepId, at: storedStepIndex, done: doneStepIds } = migrateProgress(name, stored);
   // While the labs are unknown, assume that the lab still exists.
-  const exists = labs === null || labs.some((one) => one.name === lab);
+  const doesLabExist = labs === null || labs.some((existingLab) => existingLab.name === lab);
   return {
-    lab: exists ? lab : null,
-    done: stepIds.filter((id) => done.includes(id)).length,
+    lab: doesLabExist ? lab : null,
+    done: stepIds.filter((id) => doneStepIds.includes(id)).length,
     // If the stored step no longer exists, fall back to its stored position.
-    at: stepIds.includes(step) ? stepIds.indexOf(step) : Math.min(at, stepIds.length - 1),
+    at: stepIds.includes(currentStepId)
+      ? stepIds.indexOf(currentStepId)
+      : Math.min(storedStepIndex, stepIds.length - 1),
   };
 }

@@ -5,13 +5,13 @@ const minIntervalMs = 20;
  * While the transport buffers more bytes than this, a topic sends nothing, so that a slow page gets fewer values rather
  * than outdated ones.
  */
-const laggingBytes = 256 * 1024;
+const maxBufferedBytes = 256 * 1024;
 
 export interface CoalesceOptions<V> {
   readonly send: (value: V) => void;
   /** Combines a value that was not sent yet with a newer one. */
-  readonly merge: (waiting: V, newer: V) => V;
-  /** Returns the number of bytes that the transport has buffered. */
+  readonly merge: (older: V, newer: V) => V;
+  /** Returns the number of bytes that the transport has not sent yet. */
   readonly buffered: () => number;
 }
 
@@ -20,29 +20,29 @@ export interface CoalesceOptions<V> {
  * a waiting value at once, `close` drops it.
  */
 export function coalesce<V>(options: CoalesceOptions<V>): { push(value: V): void; flush(): void; close(): void } {
-  let waiting: { value: V } | null = null;
+  let pending: { value: V } | null = null;
   let timer: NodeJS.Timeout | null = null;
 
   const flush = () => {
-    if (!waiting) return;
-    const { value } = waiting;
-    waiting = null;
+    if (!pending) return;
+    const { value } = pending;
+    pending = null;
     options.send(value);
   };
   const tick = () => {
     timer = null;
-    if (!waiting) return;
-    if (options.buffered() <= laggingBytes) flush();
+    if (!pending) return;
+    if (options.buffered() <= maxBufferedBytes) flush();
     timer = setTimeout(tick, minIntervalMs);
   };
   return {
     push: (value) => {
-      waiting = { value: waiting ? options.merge(waiting.value, value) : value };
+      pending = { value: pending ? options.merge(pending.value, value) : value };
       if (timer === null) tick();
     },
     flush,
     close: () => {
-      waiting = null;
+      pending = null;
       if (timer !== null) clearTimeout(timer);
       timer = null;
     },

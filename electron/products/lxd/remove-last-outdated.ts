@@ -25,7 +25,6 @@ export function listNodesAwaitingUpgrade(view: LabView, excludedNode: string): r
  * Plans the removal of the last member with the older version. All other members wait for its upgrade, so they cannot
  * run `cluster remove`. The plan deletes the member's rows through the file `patch.global.sql` instead: a daemon runs
  * the queries in that file when it opens the database, before it compares versions (lxd/db/cluster/open.go).
- * `place` has the name and addresses of the node to remove, and `waiting` lists the upgraded nodes.
  * @throws LabError 'input/invalid' if the node is running, unless `force` is set
  */
 export function planLastOutdatedRemoval(
@@ -34,7 +33,7 @@ export function planLastOutdatedRemoval(
   { place, waiting, force }: { readonly place: LxdNode; readonly waiting: readonly string[]; readonly force: boolean },
 ): readonly Step[] {
   const { node } = place;
-  const [peer = node] = waiting;
+  const [patchingNode = node] = waiting;
   const isRunning = view.nodes.some(({ name, state }) => name === node && state === 'running');
   if (isRunning && !force)
     throw new LabError('input/invalid', `${node} has the older version, and the other members wait for its upgrade.`, {
@@ -45,33 +44,33 @@ export function planLastOutdatedRemoval(
   // Type 2 marks the certificate of a member.
   const patch = `DELETE FROM certificates WHERE type = 2 AND name = '${sqlEscapedName}';\nDELETE FROM nodes WHERE name = '${sqlEscapedName}';`;
   const address = `${clusterAddress(place)}:${apiPort}`;
-  const explain = createLxdErrorExplainer(dialect);
+  const explainFailure = createLxdErrorExplainer(dialect);
   return [
     commandsStep(
       `leave:${node}`,
-      `Remove ${node} from the database as ${peer} opens it`,
+      `Remove ${node} from the database as ${patchingNode} opens it`,
       [
         [
-          { ...on(peer, 'tee', `${dialect.folder}/database/patch.global.sql`), stdin: [patch] },
+          { ...on(patchingNode, 'tee', `${dialect.folder}/database/patch.global.sql`), stdin: [patch] },
           // A daemon that waits for an upgrade ignores SIGTERM.
-          ...killDaemon(dialect, peer),
-          ...startLxdDaemon(dialect, peer),
+          ...killDaemon(dialect, patchingNode),
+          ...startLxdDaemon(dialect, patchingNode),
         ],
       ],
-      { explainFailure: explain },
+      { explainFailure: explainFailure },
     ),
     commandsStep(
       'ready',
       'Wait until the remaining members serve requests',
-      waiting.map((waitingNode) => [waitReadyCommand(dialect, waitingNode, 140)]),
+      waiting.map((upgradedNode) => [waitReadyCommand(dialect, upgradedNode, /* timeout in seconds */ 140)]),
       // The other daemons compare the versions again after at most a minute.
-      { timeout: 150_000, explainFailure: explain },
+      { timeout: 150_000, explainFailure: explainFailure },
     ),
     commandsStep(
       `raft:${node}`,
       `Remove ${node} from Raft on the leader`,
-      waiting.map((waitingNode) => [removeRaftServer(dialect, waitingNode, address)]),
-      { explainFailure: explain },
+      waiting.map((upgradedNode) => [removeRaftServer(dialect, upgradedNode, address)]),
+      { explainFailure: explainFailure },
     ),
   ];
 }

@@ -21,7 +21,7 @@ export interface RequestedAction {
   readonly node: string | null;
   /** Initial values that override the parameters' defaults. */
   readonly settings: Readonly<Record<string, Setting>>;
-  /** Why the backend refused the action without Force. Empty if it has not been tried. */
+  /** Why the backend refused the action without force. Empty if it has not been tried. */
   readonly refusal: string;
 }
 
@@ -30,30 +30,35 @@ export interface RequestedAction {
  * action dialog.
  */
 export class ActionTasks {
-  #requested = $state.raw<RequestedAction | null>(null);
-  readonly #possible: PossibleActions;
+  #requestedAction = $state.raw<RequestedAction | null>(null);
+  readonly #possibleActions: PossibleActions;
 
   constructor(
     private readonly shell: Shell,
     private readonly lab: LabState,
   ) {
-    this.#possible = new PossibleActions(lab);
+    this.#possibleActions = new PossibleActions(lab);
   }
 
   /** The action whose dialog is open. */
   get requestedAction(): RequestedAction | null {
-    return this.#requested;
+    return this.#requestedAction;
   }
 
   /** Keeps the menus' list of possible actions up to date. Call it in an `$effect`. */
-  readonly watch = (): (() => void) | undefined => this.#possible.watch();
+  readonly watch = (): (() => void) | undefined => this.#possibleActions.watch();
 
   /** Whether this node has a menu of actions. */
   hasActions(node: string): boolean {
-    return this.#isMember(node) && this.#actions.some((action) => action.on === 'node');
+    return this.#isMember(node) && this.#applicableActions.some((action) => action.on === 'node');
   }
 
-  get #actions(): readonly ActionInfo[] {
+  /** Whether the lab has a view, and no run is changing it. */
+  get #isLabIdle(): boolean {
+    return this.lab.liveView?.runId === null;
+  }
+
+  get #applicableActions(): readonly ActionInfo[] {
     return filterApplicableActions(this.lab.recipe?.actions ?? [], this.lab.liveView?.request.settings ?? {});
   }
 
@@ -65,11 +70,11 @@ export class ActionTasks {
   /** Opens an action's dialog. Actions apply to the present, so the screen returns to the live view. */
   openDialog(action: ActionInfo, node: string | null, settings: RequestedAction['settings'] = {}, refusal = ''): void {
     this.lab.past.returnToLive();
-    this.#requested = { action, node: action.on === 'node' ? node : null, settings, refusal };
+    this.#requestedAction = { action, node: action.on === 'node' ? node : null, settings, refusal };
   }
 
   close(): void {
-    this.#requested = null;
+    this.#requestedAction = null;
   }
 
   /**
@@ -87,13 +92,13 @@ export class ActionTasks {
     // An action on all nodes at once runs as an experiment.
     const isForAllNodes = node === null && action.forAll !== undefined;
     this.shell.followRun(name, runId, isForAllNodes ? 'experiment' : 'action');
-    this.#requested = null;
+    this.#requestedAction = null;
   }
 
   /** Returns the header of a node's action menu: its title, and a note if no action is possible. */
   getMenuHead(node: string): MenuHead {
     const title = words.actionsFor(node);
-    if (this.lab.liveView?.runId !== null) return { title, lines: [words.busyNow] };
+    if (!this.#isLabIdle) return { title, lines: [words.busyNow] };
     return { title, lines: this.items(node).length === 0 ? [words.noneNow] : [] };
   }
 
@@ -116,17 +121,15 @@ export class ActionTasks {
    * on all nodes at once (`forAll`). Empty while a run is changing the lab.
    */
   #listPossibleActions(node: string | null): readonly ActionInfo[] {
-    if (this.lab.liveView?.runId !== null) return [];
-    const on = node === null ? 'lab' : 'node';
-    const isForAll = ({ forAll }: ActionInfo) => node === null && forAll !== undefined;
-    return this.#actions.filter(
-      (action) => (action.on === on || isForAll(action)) && this.#possible.has(action.id, node),
+    if (!this.#isLabIdle) return [];
+    const scope = node === null ? 'lab' : 'node';
+    const canRunOnAllNodes = ({ forAll }: ActionInfo) => node === null && forAll !== undefined;
+    return this.#applicableActions.filter(
+      (action) => (action.on === scope || canRunOnAllNodes(action)) && this.#possibleActions.has(action.id, node),
     );
   }
 
-  /**
-   * Builds the menu of a node, or with null that of the lab. `words.asks` adds the ellipsis that announces a dialog.
-   */
+  /** Builds the menu of a node, or with null that of the lab. */
   #buildMenuEntries(node: string | null): readonly MenuEntry[] {
     const toMenuItem = (action: ActionInfo): MenuItem => ({
       id: `action ${action.id}`,
@@ -148,18 +151,18 @@ export class ActionTasks {
   actions(): readonly PaletteAction[] {
     const view = this.lab.liveView;
     if (view === null) return [];
-    const unavailable = view.runId === null ? {} : { unavailableReason: words.busy };
+    const unavailableField = view.runId === null ? {} : { unavailableReason: words.busy };
     const buildPaletteEntry = (action: ActionInfo, node: string | null): PaletteAction => ({
       id: `action:${action.id}:${node ?? ''}`,
       title: node === null ? words.palette(action.title, view.name) : words.asks(actionTitle(action, node)),
       group: node ?? action.group,
       // Also match the programs that the help text names, e.g. `pg_rewind`.
       keywords: (action.help.match(/`[^`]+`/g) ?? []).join(' '),
-      ...unavailable,
+      ...unavailableField,
       run: () => this.openDialog(action, node),
     });
     const members = view.nodes.filter(({ auxiliary }) => auxiliary === undefined);
-    const listByScope = (on: ActionInfo['on']) => this.#actions.filter((action) => action.on === on);
+    const listByScope = (scope: ActionInfo['on']) => this.#applicableActions.filter((action) => action.on === scope);
     return [
       ...listByScope('lab').map((action) => buildPaletteEntry(action, null)),
       ...members.flatMap(({ name }) => listByScope('node').map((action) => buildPaletteEntry(action, name))),

@@ -44,14 +44,18 @@ export const nodeFaultActions = ['kill', 'stop', 'pause', 'cut'] as const;
 
 /** Whether an action disrupts a node, and so needs a confirmation. The other actions repair it. */
 export function isDisruptiveAction(action: NodeAction): action is Exclude<DisruptiveAction, 'process'> {
-  return action === 'restart' || nodeFaultActions.some((one) => one === action);
+  return action === 'restart' || nodeFaultActions.some((faultAction) => faultAction === action);
 }
 
 /** Lists each database with its leader, or with the node that has its active replica. */
 export function listDatabaseLeaders(
   view: LabView,
 ): readonly (Pick<DatabaseView, 'short' | 'traits'> & { readonly node: string | null })[] {
-  return view.databases.map((one) => ({ short: one.short, traits: one.traits, node: getQuorum(one).leader }));
+  return view.databases.map((database) => ({
+    short: database.short,
+    traits: database.traits,
+    node: getQuorum(database).leader,
+  }));
 }
 
 /** Describes what a node leads, e.g. `leads OVN NB` or `primary`. Returns null if it leads nothing. */
@@ -59,17 +63,19 @@ export function describeLeadership(view: LabView, name: string): string | null {
   const ledDatabases = listDatabaseLeaders(view).filter(({ node }) => node === name);
   if (ledDatabases.length === 0) return null;
   // A database without votes can have its own name for the leading role, such as `primary`.
-  const withRoleName = ledDatabases.find((one) => !hasVotes(one) && one.traits.words.leaders !== undefined);
-  return withRoleName?.traits.words.leader ?? words.leading(ledDatabases.map(({ short }) => short));
+  const databaseWithOwnRoleName = ledDatabases.find(
+    (database) => !hasVotes(database) && database.traits.words.leaders !== undefined,
+  );
+  return databaseWithOwnRoleName?.traits.words.leader ?? words.leading(ledDatabases.map(({ short }) => short));
 }
 
 /**
  * Predicts what happens if these nodes stop responding, for the Break menu and the confirmations. The prediction is
- * based on obstacles: the reasons why clients could not write without these nodes. Returns sentences without a full
- * stop, or none if nothing changes. The outcomes come first, and each names all databases that share it, e.g.
- * `OVN NB and OVN SB keep quorum (2 of 3)`. After them come the reasons that the outcomes do not convey.
- * @param isDrill whether the fault is part of a drill. If no failover manager promotes a standby, the text then says
- *   that the drill does, instead of the user.
+ * based on *obstacles*: the reasons why clients could not write without these nodes.
+ * @param isDrill whether the fault is part of a drill, which promotes a standby itself if no failover manager does
+ * @returns sentences without a full stop, or none if nothing changes. The outcomes come first, and each names all
+ *   databases that share it, e.g. `OVN NB and OVN SB keep quorum (2 of 3)`. After them come the reasons that the
+ *   outcomes do not convey
  */
 export function forecastNodeLoss(view: LabView, nodes: readonly string[], isDrill = false): readonly string[] {
   const losesClientEntryPoint = view.nodes.some(({ name, entry }) => entry === true && nodes.includes(name));
@@ -77,7 +83,7 @@ export function forecastNodeLoss(view: LabView, nodes: readonly string[], isDril
   const requirements = listWriteRequirements(view);
   const obstacles = listObstacles(requirements, nodes);
   const outcomes = view.databases.flatMap((database) => {
-    const databaseObstacles = obstacles.filter((one) => one.database === database.id);
+    const databaseObstacles = obstacles.filter((obstacle) => obstacle.database === database.id);
     const outcome = hasVotes(database)
       ? predictQuorumOutcome(database, nodes, databaseObstacles)
       : predictReplicationOutcome(database, nodes, databaseObstacles, isDrill);
@@ -89,15 +95,14 @@ export function forecastNodeLoss(view: LabView, nodes: readonly string[], isDril
     const sameOutcome = outcomes.filter(({ outcome }) => outcome(1) === singularText);
     return `${formatList(sameOutcome.map(({ short }) => short))} ${sameOutcome[0]?.outcome(sameOutcome.length) ?? singularText}`;
   });
-  // With no lost nodes, the list has the obstacles that exist already.
-  const existingReasons = listObstacles(requirements, []).map(({ why }) => why);
+  const existingReasons = listObstacles(requirements, /* lost nodes */ []).map(({ why: reason }) => reason);
   // Add the reasons that are new, and that the outcomes above do not convey.
   const reasons = obstacles
     .filter(
-      ({ cause, why }) =>
-        (causesNeedingSentence.includes(cause) || cause === 'outage') && !existingReasons.includes(why),
+      ({ cause, why: reason }) =>
+        (causesNeedingSentence.includes(cause) || cause === 'outage') && !existingReasons.includes(reason),
     )
-    .map(({ cause, why }) => (cause === 'part' ? words.noEffect(why) : why));
+    .map(({ cause, why: reason }) => (cause === 'part' ? words.noEffect(reason) : reason));
   return [...sentences, ...new Set(reasons)];
 }
 
@@ -107,20 +112,13 @@ export function forecastNodeLoss(view: LabView, nodes: readonly string[], isDril
  */
 type Outcome = (databaseCount: number) => string;
 
-/**
- * The causes of obstacles that need their own sentence, because the counts of votes and replicas do not show them.
- * - `predicted`: the failover manager predicts that the failover fails.
- * - `bad-successor`: the replica that takes over lacks writes, or refuses clients.
- * - `no-promotion`: the failover manager has no quorum.
- * - `unconfirmed`: too few standbys confirm commits.
- * - `part`: a program that applies writes is missing, so writes are accepted but have no effect.
- */
+/** The causes of obstacles that need their own sentence, because the counts of votes and replicas do not show them. */
 const causesNeedingSentence: readonly ObstacleCause[] = [
-  'predicted',
-  'bad-successor',
-  'no-promotion',
-  'unconfirmed',
-  'part',
+  'predicted', // The failover manager predicts that the failover fails.
+  'bad-successor', // The replica that takes over lacks writes, or refuses clients.
+  'no-promotion', // The failover manager has no quorum.
+  'unconfirmed', // Too few standbys confirm commits.
+  'part', // A program that applies writes is missing, so writes are accepted but have no effect.
 ];
 
 /**
@@ -133,18 +131,20 @@ function predictQuorumOutcome(
   obstacles: readonly WriteObstacle[],
 ): Outcome | null {
   const quorum = getQuorum(database);
-  const { state, voters, needed, voting: respondingVoters } = quorum;
-  const remainingVoters = listRemainingVoters(database, quorum, nodes).length;
-  if (!respondingVoters.some((node) => nodes.includes(node)) || state === 'unknown') return null;
-  if (remainingVoters < needed && obstacles.some(({ cause }) => cause === 'no-quorum'))
-    return (databaseCount) => words.loses(databaseCount, remainingVoters, voters, needed);
-  // `maybe` means that the outcome depends on which replica is elected. With `true`, the text says "may stop".
+  const { state, voters, needed: neededVoters, voting: respondingVoters } = quorum;
+  const remainingVoterCount = listRemainingVoters(database, quorum, nodes).length;
+  const losesVoter = respondingVoters.some((node) => nodes.includes(node));
+  if (!losesVoter || state === 'unknown') return null;
+  if (remainingVoterCount < neededVoters && obstacles.some(({ cause }) => cause === 'no-quorum'))
+    return (databaseCount) => words.loses(databaseCount, remainingVoterCount, voters, neededVoters);
+  // `maybe` marks an obstacle that depends on which replica is elected.
   if (obstacles.some(({ cause, maybe }) => cause === 'no-quorum' && maybe === true))
-    return (databaseCount) => words.stops(databaseCount, true);
+    return (databaseCount) => words.stops(databaseCount, /* maybe */ true);
   // Too few voters remain, but that is no obstacle: this database accepts writes without a quorum.
-  if (remainingVoters < needed)
-    return (databaseCount) => words.losesOnlyQuorum(databaseCount, remainingVoters, voters, database.traits.manager);
-  return (databaseCount) => words.keeps(databaseCount, remainingVoters, voters, losesLeader(quorum, nodes));
+  if (remainingVoterCount < neededVoters)
+    return (databaseCount) =>
+      words.losesOnlyQuorum(databaseCount, remainingVoterCount, voters, database.traits.manager);
+  return (databaseCount) => words.keeps(databaseCount, remainingVoterCount, voters, losesLeader(quorum, nodes));
 }
 
 /**
@@ -158,8 +158,10 @@ function predictReplicationOutcome(
   isDrill: boolean,
 ): Outcome | null {
   const { state, voting: workingReplicas, leader } = getQuorum(database);
+  // For a database without votes, the state `quorum` means that it works.
   if (state !== 'quorum') return null;
-  // The obstacles that stop writes. An outage counts only if the database does not have one already.
+  // The obstacles that stop writes. A missing `part` does not stop them. An outage counts only if the database does not
+  // have one already.
   const blockingObstacles = obstacles.filter(
     ({ cause }) =>
       (cause !== 'part' && causesNeedingSentence.includes(cause)) ||
@@ -167,7 +169,7 @@ function predictReplicationOutcome(
   );
   const losesPrimary = leader !== null && nodes.includes(leader);
   const readyStandbyCount = listFailoverReadyNodes(database).filter((node) => !nodes.includes(node)).length;
-  // If the primary is lost and no standby is ready, skip this general sentence: `losesActive` below is more specific.
+  // If the primary is lost and no standby is ready, the sentence about the lost primary below is more specific.
   if (blockingObstacles.length > 0 && (!losesPrimary || readyStandbyCount > 0))
     return (databaseCount) =>
       words.stops(
@@ -186,11 +188,11 @@ function predictReplicationOutcome(
  * uncertain.
  */
 export function describeExistingOutage(view: LabView): string | null {
-  const obstacle = listObstacles(listWriteRequirements(view), []).find(
+  const obstacle = listObstacles(listWriteRequirements(view), /* lost nodes */ []).find(
     ({ cause }) => cause !== 'unknown' && cause !== 'electing',
   );
   if (obstacle === undefined) return null;
-  // With these causes writes are still accepted, so the sentence must not say that they fail.
+  // In a split brain, or with a missing part, writes are still accepted. So the sentence must not say that they fail.
   return obstacle.cause === 'split' || obstacle.cause === 'part' ? `${obstacle.why}.` : words.already(obstacle.why);
 }
 
@@ -201,7 +203,7 @@ export function describeNodeLoss(view: LabView, node: string, isDrill = false): 
   if (sentences.length === 0) return existingOutage ?? `${words.noVote}.`;
   const ledDatabases = listDatabaseLeaders(view).filter((leader) => leader.node === node);
   const ledQuorumNames = ledDatabases.filter(hasVotes).map(({ short }) => short);
-  const primaryDatabase = ledDatabases.find((one) => !hasVotes(one));
+  const primaryDatabase = ledDatabases.find((database) => !hasVotes(database));
   return [
     ...(existingOutage === null ? [] : [existingOutage]),
     ...(ledQuorumNames.length === 0 ? [] : [words.leads(node, ledQuorumNames)]),
@@ -220,15 +222,15 @@ export function describeNodeAddition(view: LabView): string {
   // predicted.
   const productAssignsVotes = databases.some(({ traits }) => traits.assignsVotes === true);
   if (productAssignsVotes) return `${words.adds} ${words.mayVote(recipeTitle)}`;
-  const databasesWithoutVotes = databases.filter((one) => !hasVotes(one));
-  // The new node may get no replica in two cases: the lab has members but no database with votes, or the lab is large
-  // and all its databases have votes.
+  const databasesWithoutVotes = databases.filter((database) => !hasVotes(database));
+  // The new node may get no replica in two cases: the lab has members but no database with votes, or all its databases
+  // have votes and the lab has reached the usual maximum size.
   const hasMembersWithoutQuorum = members.length > 0 && databasesWithoutVotes.length === databases.length;
-  const isLarge = view.nodes.length >= nodeLimits.usual && databasesWithoutVotes.length === 0;
-  if (hasMembersWithoutQuorum || isLarge) return `${words.adds} ${words.noCopy}`;
+  const isAtUsualMaximum = view.nodes.length >= nodeLimits.usual && databasesWithoutVotes.length === 0;
+  if (hasMembersWithoutQuorum || isAtUsualMaximum) return `${words.adds} ${words.noCopy}`;
   const quorumDatabases = databases.filter(hasVotes);
   const firstQuorum = quorumDatabases[0] === undefined ? null : getQuorum(quorumDatabases[0]);
-  const listShortNames = (some: readonly DatabaseView[]) => some.map(({ short }) => short);
+  const listShortNames = (selectedDatabases: readonly DatabaseView[]) => selectedDatabases.map(({ short }) => short);
   return [
     words.adds,
     ...(firstQuorum === null || firstQuorum.voters === 0
@@ -252,22 +254,25 @@ export function describeMemberRemoval(view: LabView, node: string): string {
     // An unknown state matters only if a replica is unresponsive: before the cluster has formed, every node responds
     // and none votes.
     const isUnresponsive = state === 'unknown' && database.replicas.some(({ answers }) => !answers);
-    if (!usesQuorum || (!members.includes(node) && !isUnresponsive)) return [];
+    const mayHaveNodeAsMember = members.includes(node) || isUnresponsive;
+    if (!usesQuorum || !mayHaveNodeAsMember) return [];
     const quorumAfter = getQuorumAfterLeave(quorum, node);
     return [
       {
         short: database.short,
         outcomeKey: [voters, quorumAfter.voters, quorumAfter.hasQuorum, quorumAfter.canLose].join(' '),
         voters,
-        after: quorumAfter,
+        quorumAfter,
       },
     ];
   });
   if (affectedDatabases.length === 0) return words.notCounted;
-  const distinctOutcomes = [...new Map(affectedDatabases.map((one) => [one.outcomeKey, one])).values()];
+  const distinctOutcomes = [...new Map(affectedDatabases.map((database) => [database.outcomeKey, database])).values()];
   return distinctOutcomes
-    .map(({ outcomeKey, voters, after: quorumAfter }) => {
-      const names = affectedDatabases.filter((one) => one.outcomeKey === outcomeKey).map((one) => one.short);
+    .map(({ outcomeKey, voters, quorumAfter }) => {
+      const names = affectedDatabases
+        .filter((database) => database.outcomeKey === outcomeKey)
+        .map((database) => database.short);
       // The count of voters is 0 while the state of the database is unknown.
       if (voters === 0) return words.noAnswer(names);
       if (quorumAfter.voters === 0) return words.onlyVoter(node, names);

@@ -16,16 +16,20 @@
   const canvas = getCanvas();
   const words = labWords.entities;
 
-  /** The product's objects. `view.entities` is null until there is a cluster to query. */
-  const entities = $derived(lab.view?.entities ?? { source: '', observedAt: null, answers: false, entities: [] });
-  const isStale = $derived(!entities.answers);
+  /**
+   * The product's objects, with the time and source of their observation. A placeholder until there is a cluster to
+   * query.
+   */
+  const observed = $derived(lab.view?.entities ?? { source: '', observedAt: null, answers: false, entities: [] });
+  const isStale = $derived(!observed.answers);
+  const hasSource = $derived(observed.source !== '');
   /** The product's command that creates a cluster. */
   const initCommand = $derived(lab.recipe?.console.find((line) => / init\b/.test(line)));
   const isUnformed = $derived(lab.view !== null && isClusterUnformed(lab.view));
   const caption = $derived(
     [
-      ...(isStale && entities.observedAt !== null ? [words.asOf(entities.observedAt)] : []),
-      formatEntityCounts(entities.entities),
+      ...(isStale && observed.observedAt !== null ? [words.asOf(observed.observedAt)] : []),
+      formatEntityCounts(observed.entities),
     ].join(' · '),
   );
   const chipKeys = $derived(
@@ -34,8 +38,8 @@
   const tabStopKey = $derived(getTabStopKey(chipKeys, lab.selectedEntityKey));
 </script>
 
-{#snippet grid(chips: readonly EntityChipModel[], minWidth: number)}
-  <div class="chips" style="--least:{minWidth}px">
+{#snippet chipGrid(chips: readonly EntityChipModel[], minWidth: number)}
+  <div class="chips" style="--min-chip-width:{minWidth}px">
     {#each chips as chip (chip.key)}<EntityChip {chip} old={isStale} isStop={chip.key === tabStopKey} />{/each}
   </div>
 {/snippet}
@@ -56,9 +60,9 @@
     style:--gap="{chipSize.gap}px"
   >
     <div class="own part" style:column-gap="{(layout.pitch.width - layout.nodeSize.width) / contentScale}px">
-      {#each stacks as chips, index (index)}{@render grid(chips, chipSize.minStackedWidth)}{/each}
+      {#each stacks as chips, index (index)}{@render chipGrid(chips, chipSize.minStackedWidth)}{/each}
     </div>
-    <div class="tray part">{@render grid(shared, chipSize.minSharedWidth)}</div>
+    <div class="tray part">{@render chipGrid(shared, chipSize.minSharedWidth)}</div>
     <span class="caption cut" title={caption}>{caption}</span>
   </div>
 {:else if canvas.positions.size > 0}
@@ -67,9 +71,9 @@
       <b>{words.unformed}</b>
       {#if initCommand !== undefined && lab.view?.state !== 'incomplete'}{words.unformedTry}
         <code><Unbroken text={initCommand} /></code>{/if}
-    {:else if entities.source === ''}{words.unasked}
-    {:else if entities.observedAt === null}{words.noResponseYet(entities.source)}
-    {:else if isStale}{words.silent(entities.source)}
+    {:else if !hasSource}{words.unasked}
+    {:else if observed.observedAt === null}{words.noResponseYet(observed.source)}
+    {:else if isStale}{words.silent(observed.source)}
     {:else}<b>{words.none}</b> {words.noneText}{/if}
   </BeneathNote>
 {/if}
@@ -111,7 +115,7 @@
   }
   .chips {
     display: grid;
-    grid-template-columns: repeat(auto-fit, minmax(min(var(--least), 100%), 1fr));
+    grid-template-columns: repeat(auto-fit, minmax(min(var(--min-chip-width), 100%), 1fr));
     gap: var(--gap);
   }
   .caption {

@@ -20,37 +20,38 @@
 
   const lab = getLab();
   const words = labWords.strip;
-  const pastAt = $derived(lab.past.shownTime);
-  const mark = $derived(verdict?.mark ?? (pastAt === null ? 'run' : 'todo'));
-  const title = $derived(verdict?.text ?? (pastAt === null ? words.firstAnswer : labWords.past.notRecorded));
+  const pastTime = $derived(lab.past.shownTime);
+  const mark = $derived(verdict?.mark ?? (pastTime === null ? 'run' : 'todo'));
+  const title = $derived(verdict?.text ?? (pastTime === null ? words.firstAnswer : labWords.past.notRecorded));
   const severity = $derived(verdict === null ? 'none' : getVerdictSeverity(verdict));
   /** The line below the headline. If the headline has no detail of its own, the line counts the responding members. */
   const detail = $derived.by(() => {
     const view = lab.view;
-    if (verdict === null || view === null) return pastAt === null ? words.asking : lab.past.noViewReason;
+    if (verdict === null || view === null) return pastTime === null ? words.asking : lab.past.noViewReason;
     if (verdict.detail !== '') return verdict.detail;
     const members = view.nodes.filter(({ outside }) => outside !== true);
     return words.answering(members.filter((node) => node.answers.answers).length, members.length);
   });
+  /** Follows the count of members if the headline covers several databases. `cells` has one entry for each. */
   const databasesNote = $derived(
     verdict === null || verdict.detail !== '' || verdict.cells.length < 2
       ? ''
       : words.inDatabases(verdict.cells.length),
   );
-  // In a past view, a narrow strip has no room for both the time and the number of nodes, so it keeps the time.
-  const isDetailOptional = $derived(pastAt !== null && verdict !== null && verdict.detail === '');
-  const timePrefix = $derived(pastAt === null || verdict === null ? '' : labWords.past.at(pastAt));
+  // In a past view, a narrow strip has no room for both the time and the count of members, so it keeps the time.
+  const isDetailOptional = $derived(pastTime !== null && verdict !== null && verdict.detail === '');
+  const timePrefix = $derived(pastTime === null || verdict === null ? '' : labWords.past.at(pastTime));
 </script>
 
 <div data-verdict class="verdict {severity}" class:long={title.length > 30}>
   <span class="mark {mark}"><Mark kind={mark} size={severity === 'none' ? 20 : 28} /></span>
   <div class="grow">
     <h1><Unbroken text={title} /></h1>
-    <!-- The class `far` hides a text when the strip is narrow. -->
+    <!-- The class `wide-only` hides a text when the strip is narrow. -->
     <p class="sub t12">
-      {timePrefix}{#if isDetailOptional}<span class="far">: {detail}{databasesNote}</span>
+      {timePrefix}{#if isDetailOptional}<span class="wide-only">: {detail}{databasesNote}</span>
       {:else if timePrefix !== ''}: <Unbroken text={detail} />
-      {:else}<Unbroken text={detail} /><span class="far">{databasesNote}</span>{/if}
+      {:else}<Unbroken text={detail} /><span class="wide-only">{databasesNote}</span>{/if}
     </p>
     {#if lab.recipe?.version !== undefined && isUserRecipe(lab.recipe)}
       <p class="sub t11 test"><TestLine version={lab.recipe.version} /></p>
@@ -105,7 +106,7 @@
     line-height: 20px;
   }
   @media (max-width: 1200px) {
-    .far {
+    .wide-only {
       display: none;
     }
     .verdict {

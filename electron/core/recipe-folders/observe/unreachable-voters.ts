@@ -9,13 +9,13 @@ import { warningDelaysMs } from './server-warnings.ts';
  */
 export function markUnreachableVoters(database: DatabaseView, hasPersisted: HasPersisted): DatabaseView {
   const { leader } = getTally(database);
-  // `servers` are the members that the leader knows, and `peers` are the ids of those that it reaches.
-  const { peers, servers = [] } = database.replicas.find(({ node }) => node === leader) ?? {};
-  if (peers === undefined) return database;
-  const unreachable = servers.filter(({ id }) => !peers.includes(id)).map(({ node }) => node);
+  const { peers: reachableServerIds, servers: knownServers = [] } =
+    database.replicas.find(({ node }) => node === leader) ?? {};
+  if (reachableServerIds === undefined) return database;
+  const unreachableNodes = knownServers.filter(({ id }) => !reachableServerIds.includes(id)).map(({ node }) => node);
   const replicas = database.replicas.map((replica): Replica => {
-    const { node, kind, cut } = replica;
-    const isUnreachable = kind === 'voter' && cut !== true && unreachable.includes(node);
+    const { node, kind, cut: isCut } = replica;
+    const isUnreachable = kind === 'voter' && isCut !== true && unreachableNodes.includes(node);
     return isUnreachable && hasPersisted(`${database.id} unheard ${node}`, warningDelaysMs.connection)
       ? { ...replica, impaired: { cause: 'unreachable', message: `${leader} gets no messages from ${node}` } }
       : replica;

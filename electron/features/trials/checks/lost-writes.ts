@@ -34,12 +34,12 @@ export function countWrites(
 ): WriteOutcomeCounts {
   const count = (outcome: ClientWrite['result']) => writes.filter(({ result }) => result === outcome).length;
   const countPresent = (outcome: ClientWrite['result']) =>
-    presentRows && writes.filter(({ n, result }) => result === outcome && presentRows.has(n)).length;
+    presentRows === null ? null : writes.filter(({ n, result }) => result === outcome && presentRows.has(n)).length;
   return {
     acknowledged: count('acknowledged'),
     refused: count('refused'),
     unknown: count('unknown'),
-    lost: presentRows && findLostWrites(writes, presentRows).length,
+    lost: presentRows === null ? null : findLostWrites(writes, presentRows).length,
     unknownPresent: countPresent('unknown'),
     refusedPresent: countPresent('refused'),
   };

@@ -20,10 +20,10 @@ import { readTrialLab, type TrialLab } from '../trial-lab.ts';
  * Reads a lab with a fresh view that includes all warnings.
  * @throws LabError 'input/invalid' if its recipe has no test client
  */
-export async function readLabWithWarnings(deps: RunsDeps, name: string): Promise<TrialLab> {
+export async function readLabWithWarnings(deps: RunsDeps, labName: string): Promise<TrialLab> {
   // This waits for the checks behind the warnings, so that the view that is read next includes them.
-  await deps.labs.inspect(name, { timeout: planInspectTimeoutMs, warnings: true });
-  return readTrialLab(deps, name);
+  await deps.labs.inspect(labName, { timeout: planInspectTimeoutMs, warnings: true });
+  return readTrialLab(deps, labName);
 }
 
 /** Returns whether the user accepts that a proof may erase their data, and the command with which they can. */
@@ -45,7 +45,7 @@ async function assertReplicated({ engine }: RunsDeps, lab: TrialLab): Promise<vo
       restartsInOldRole: false,
     })),
   );
-  const consent = buildProofConsent(lab.request.name, false);
+  const consent = buildProofConsent(lab.request.name, /* force */ false);
   await runGuard(createUnrecordedOperator(engine, lab.found), {
     changes,
     comparer: lab.recipe.createComparer?.(lab),
@@ -59,17 +59,17 @@ async function assertReplicated({ engine }: RunsDeps, lab: TrialLab): Promise<vo
  */
 export async function previewProof(
   deps: RunsDeps,
-  name: string,
+  labName: string,
   { nodes: requestedNodes, force = false }: Omit<ProofParameters, 'limit'>,
   openTrials: OpenTrials,
 ): Promise<ProofPreview> {
-  const { nodes: allNodes } = await deps.labs.find(name);
-  const unknownName = requestedNodes.find((one) => !allNodes.some(({ node }) => node === one));
-  if (unknownName !== undefined) throw unknownNode(name, unknownName, allNodes);
-  await refuseDuringProof(deps.engine, name);
-  await openTrials.assertNoOtherTrial(name, { nodes: allNodes });
-  refuseUnsaveable(deps.engine, name, allNodes);
-  const lab = await readLabWithWarnings(deps, name);
+  const { nodes: allNodes } = await deps.labs.find(labName);
+  const unknownName = requestedNodes.find((requestedNode) => !allNodes.some(({ node }) => node === requestedNode));
+  if (unknownName !== undefined) throw unknownNode(labName, unknownName, allNodes);
+  await refuseDuringProof(deps.engine, labName);
+  await openTrials.assertNoOtherTrial(labName, { nodes: allNodes });
+  refuseUnsaveable(deps.engine, labName, allNodes);
+  const lab = await readLabWithWarnings(deps, labName);
   const { view, canary, found, recipe } = lab;
   if (!force) await assertReplicated(deps, lab);
   const stoppedOrPausedDaemons = await findHeldDaemons(deps.engine, found);
@@ -78,15 +78,15 @@ export async function previewProof(
     troubled: stoppedOrPausedDaemons.map(({ node }) => node),
   });
   if (nodes.length === 0)
-    throw new LabError('input/invalid', `${name} has no node that a proof could kill.`, {
+    throw new LabError('input/invalid', `${labName} has no node that a proof could kill.`, {
       field: 'lab',
       detail: skipped.map(({ node, why }) => `${node}: ${why}`).join('\n'),
     });
-  const database = recipe.info.databases.find(({ id }) => id === canary.database)?.title ?? canary.database;
+  const databaseTitle = recipe.info.databases.find(({ id }) => id === canary.database)?.title ?? canary.database;
   return {
-    lab: name,
+    lab: labName,
     headline: getIdleHeadline(view).text,
-    database,
+    database: databaseTitle,
     nodes,
     skipped,
     held: stoppedOrPausedDaemons.map(describeHeldDaemon),

@@ -19,7 +19,7 @@ export interface CaseContext<R extends RecipeUnderTest = RecipeUnderTest> {
   /** The kills that any case of this run has begun, each with the id of that case, so that none is repeated. */
   readonly triedKills: Map<string, string>;
   /**
-   * Skips a trouble's kills that need it to be staged a second time, or that have to wait for a failover that never
+   * Skips the kills of a trouble for which it must be staged a second time, or which wait for a failover that never
    * comes.
    */
   readonly skipsSlowKills: boolean;

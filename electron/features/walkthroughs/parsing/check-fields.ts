@@ -8,24 +8,22 @@ import { conditionFields, type ConditionField, type ConditionFields } from '../c
 /** What is known about a walkthrough's lab before it is deployed. */
 export type ExpectedLab = Pick<ParseContext, 'nodes' | 'recipe' | 'recipes'>;
 
+type PathProblem = readonly [message: string, fix: string];
+
 /**
  * The keys of `quorate inspect` that conditions cannot use, because they do not follow from the state of a lab alone.
  */
-const notInConditions = ['repairs', 'followUps', 'recipe'];
+const forbiddenRootKeys = ['repairs', 'followUps', 'recipe'];
 
 /**
  * Validates the path of a check's condition when a walkthrough is parsed. In a path such as
  * `databases.nb.quorum.leader`, each segment names a field, except that a segment after a list (`databases`) names one
- * of its items (`nb`).
- * Returns a message and a fix if the path names a field that does not exist, or a node, database or warning that the
- * lab cannot have. Otherwise returns null.
+ * of its items (`nb`). Returns a problem if the path names a field that does not exist, or a node, database or warning
+ * that the lab cannot have. Otherwise returns null.
  */
-export function validateConditionPath(
-  { path, compare }: ViewCondition,
-  lab: ExpectedLab,
-): readonly [string, string] | null {
+export function validateConditionPath({ path, compare }: ViewCondition, lab: ExpectedLab): PathProblem | null {
   const root = path[0]?.name ?? '';
-  if (notInConditions.includes(root))
+  if (forbiddenRootKeys.includes(root))
     return [
       `Conditions cannot use "${root}".`,
       'Ask for the state of the lab, e.g. `verdict.healthy` or `warnings = 0`.',
@@ -40,8 +38,8 @@ export function validateConditionPath(
       parentList === null && Object.hasOwn(fields ?? {}, name) ? fields?.[name] : undefined;
     const itemFields: ConditionFields | null = typeof field === 'object' && 'items' in field ? field.items : null;
     if (parentList !== null) {
-      const why = validateItemName(parentList, name, fields ?? {}, lab);
-      if (why !== null) return why;
+      const problem = validateItemName(parentList, name, fields ?? {}, lab);
+      if (problem !== null) return problem;
     } else if (fields === null) return [`"${name}" is part of a plain value.`, 'Remove it.'];
     else if (field === undefined) return describeUnknownName(name, Object.keys(fields), 'There is no field');
     // A field of the type `any` has no schema, so the rest of the path cannot be checked.
@@ -71,21 +69,21 @@ export function validateConditionPath(
 
 /** Validates the name of a list item in a path. @param fields the fields of the list's items */
 function validateItemName(
-  list: string,
+  listName: string,
   name: string,
   fields: ConditionFields,
   lab: ExpectedLab,
-): readonly [string, string] | null {
+): PathProblem | null {
   if (name === '*' || isAuxiliaryName(name, lab)) return null;
-  if (list === 'tunnels' || list === 'links')
+  if (listName === 'tunnels' || listName === 'links')
     return [
-      `${list === 'links' ? 'Links' : 'Tunnels'} have no names.`,
+      `${listName === 'links' ? 'Links' : 'Tunnels'} have no names.`,
       `Use \`*\`, or a filter by one of these: ${Object.keys(fields).join(', ')}.`,
     ];
-  const knownNames = listPossibleNames(list, lab);
+  const knownNames = listPossibleNames(listName, lab);
   return knownNames === null || knownNames.includes(name)
     ? null
-    : describeUnknownName(name, knownNames, `"${list}" has no`);
+    : describeUnknownName(name, knownNames, `"${listName}" has no`);
 }
 
 /**
@@ -115,19 +113,22 @@ export function looksLikeCondition(text: string): boolean {
   // (`warnings = 0`).
   const [, root = '', rest = ''] = /^(?:not\s+|!)?([A-Za-z]{4,})([.[]\S.*|\s*[!=<>]=?\s*\d+)$/s.exec(text.trim()) ?? [];
   // `config` and `request` also begin ordinary code, so they only count in a valid comparison.
-  if (root === 'config' || root === 'request')
-    return /\s[!=<>]/.test(rest) && typeof parseCheckCondition(text) !== 'string';
+  if (root === 'config' || root === 'request') {
+    const hasComparison = /\s[!=<>]/.test(rest);
+    // The parser returns a string, its error message, if the condition is invalid.
+    return hasComparison && typeof parseCheckCondition(text) !== 'string';
+  }
   const isFileName = /^\.(?:md|txt|ya?ml|json|sh|conf|py|js|ts|csv|log)$/.test(rest);
   return didYouMean(root, distinctiveFields) !== null && !isFileName;
 }
 
 /** Returns the possible names of a list's items, or null if they are not known before the lab is deployed. */
-function listPossibleNames(list: string, lab: ExpectedLab): readonly string[] | null {
+function listPossibleNames(listName: string, lab: ExpectedLab): readonly string[] | null {
   const { nodes, recipe } = lab;
   if (recipe === null) return null;
-  if (list === 'nodes' || list === 'replicas') return nodes;
-  if (list === 'warnings') return [...listAllWarningCodes(lab), ...nodes];
-  return list === 'databases' ? recipe.databases.map(({ id }) => id) : null;
+  if (listName === 'nodes' || listName === 'replicas') return nodes;
+  if (listName === 'warnings') return [...listAllWarningCodes(lab), ...nodes];
+  return listName === 'databases' ? recipe.databases.map(({ id }) => id) : null;
 }
 
 /**
@@ -135,19 +136,15 @@ function listPossibleNames(list: string, lab: ExpectedLab): readonly string[] | 
  * if its lab cannot have it.
  */
 export function listAllWarningCodes({ recipes }: ExpectedLab): readonly string[] {
-  const tables = [genericWarnings, ...[...recipes.values()].map(({ info }) => info.warnings ?? {})];
-  return [...new Set(tables.flatMap((table) => Object.keys(table)))].toSorted();
+  const warningTables = [genericWarnings, ...[...recipes.values()].map(({ info }) => info.warnings ?? {})];
+  return [...new Set(warningTables.flatMap((table) => Object.keys(table)))].toSorted();
 }
 
 /**
  * Builds the message and the fix for an unknown name, e.g. `There is no field "x".` The fix suggests the most similar
  * known name, or else lists all.
  */
-export function describeUnknownName(
-  name: string,
-  knownNames: readonly string[],
-  messageStart: string,
-): readonly [string, string] {
+export function describeUnknownName(name: string, knownNames: readonly string[], messageStart: string): PathProblem {
   const suggestion = didYouMean(name, knownNames);
   return [
     `${messageStart} "${name}".`,

@@ -3,7 +3,7 @@ import type { WalkthroughInline, PointerTarget } from '../../../../shared/walkth
 import { didYouMean } from '../../../lib/did-you-mean.ts';
 import type { ParseContext } from './parse-context.ts';
 
-const isWeb = (url: string) => /^https?:\/\//i.test(url);
+const isWebUrl = (url: string) => /^https?:\/\//i.test(url);
 
 /**
  * Converts an image to its description, linked to the image. Images are never loaded, because that would tell their
@@ -12,7 +12,7 @@ const isWeb = (url: string) => /^https?:\/\//i.test(url);
 export function convertImage(url: string, description: string): readonly WalkthroughInline[] {
   const label = description.trim() === '' ? '[Image]' : `[Image: ${description.trim()}]`;
   const content = [{ type: 'text', text: label }] as const;
-  return isWeb(url) ? [{ type: 'link', url, content }] : content;
+  return isWebUrl(url) ? [{ type: 'link', url, content }] : content;
 }
 
 /**
@@ -25,28 +25,33 @@ export function convertImage(url: string, description: string): readonly Walkthr
 export function convertLink(
   url: string,
   content: readonly WalkthroughInline[],
-  at: TextPosition | undefined,
+  position: TextPosition | undefined,
   context: ParseContext,
 ): readonly WalkthroughInline[] {
-  if (isWeb(url)) return [{ type: 'link', url, content: withoutLinks(content) }];
+  if (isWebUrl(url)) return [{ type: 'link', url, content: withoutLinks(content) }];
   if (!url.startsWith('#')) return content;
-  const id = url.slice(1);
+  const anchor = url.slice(1);
   const targets = listPointerTargets(context);
-  const target = targets.get(id);
+  const target = targets.get(anchor);
   if (target !== undefined) return [{ type: 'pointer', to: target, content: withoutLinks(content) }];
   // The anchor is unknown. It looks like a pointer if it resembles a known one, or is like `node-9`, `leader-x` or
   // `$name`.
-  const anchors = [...targets.keys()];
-  const suggestion = didYouMean(id, anchors);
-  const looksLikePointer = suggestion !== null || /^(?:node|leader|database)-\w+$|^\$/.test(id);
+  const knownAnchors = [...targets.keys()];
+  const suggestion = didYouMean(anchor, knownAnchors);
+  const looksLikePointer = suggestion !== null || /^(?:node|leader|database)-\w+$|^\$/.test(anchor);
   if (context.recipe === null || !looksLikePointer) return content;
-  const isHeading = context.markdown.lines.some((line) => line.startsWith('#') && toHeadingAnchor(line) === id);
+  const isHeading = context.markdown.lines.some((line) => line.startsWith('#') && toHeadingAnchor(line) === anchor);
   const fix =
-    suggestion === null ? `Available: ${anchors.map((one) => `#${one}`).join(', ')}.` : `Did you mean #${suggestion}?`;
-  // Only an unknown node or variable is an error. Other names may be meant as anchors in the page, e.g.
-  // `#database-setup`.
-  const severityMethod = /^(?:node-\d+$|\$)/.test(id) ? 'add' : 'warn';
-  if (!isHeading) context.problems[severityMethod](at, `"${url}" does not name anything on the screen.`, fix);
+    suggestion === null
+      ? `Available: ${knownAnchors.map((knownAnchor) => `#${knownAnchor}`).join(', ')}.`
+      : `Did you mean #${suggestion}?`;
+  // Only an unknown node or variable is an error, which `add` records. Other names may be meant as anchors in the page,
+  // e.g. `#database-setup`.
+  const isError = /^(?:node-\d+$|\$)/.test(anchor);
+  if (isHeading) return content;
+  const message = `"${url}" does not name anything on the screen.`;
+  if (isError) context.problems.add(position, message, fix);
+  else context.problems.warn(position, message, fix);
   return content;
 }
 

@@ -4,24 +4,28 @@ import type { NodeCommand } from '../../../core/steps/step.ts';
 
 /**
  * Builds the commands that convert the file of a stopped Raft server into that of a new single-server cluster
- * (ovsdb(7), "Manually Recovering a Clustered Database"). Only the last command changes that file, so an interruption
- * leaves either the old cluster or the new one.
- * @param id the id of the database, whose election timer is preserved
+ * (ovsdb(7), "Manually Recovering a Clustered Database"). The server keeps its address and election timer. Only the
+ * last command changes its file, so an interruption leaves either the old cluster or the new one.
  */
 export function buildNewClusterCommands(
   view: LabView | null,
   node: string,
-  id: string,
+  databaseId: string,
   file: string,
 ): readonly NodeCommand[] {
-  const electionTimerMs = view?.databases.find((one) => one.id === id)?.electionTimer ?? null;
-  const [standaloneFile, newFile, addressCaptureName] = [`${file}.standalone`, `${file}.new`, `address:${id}`];
-  const options = electionTimerMs === null ? [] : [`--election-timer=${electionTimerMs}`];
+  const electionTimerMs = view?.databases.find((database) => database.id === databaseId)?.electionTimer ?? null;
+  const standaloneFile = `${file}.standalone`;
+  const newFile = `${file}.new`;
+  // The name under which one command's output, the server's address, is passed to a later command.
+  const addressCaptureName = `address:${databaseId}`;
+  const timerOptions = electionTimerMs === null ? [] : [`--election-timer=${electionTimerMs}`];
   return [
     on(node, 'rm', '-f', standaloneFile, newFile),
     { ...on(node, 'ovsdb-tool', 'db-local-address', file), capture: { name: addressCaptureName, secret: false } },
     on(node, 'ovsdb-tool', 'cluster-to-standalone', standaloneFile, file),
-    on(node, 'ovsdb-tool', ...options, 'create-cluster', newFile, standaloneFile, { captured: addressCaptureName }),
+    on(node, 'ovsdb-tool', ...timerOptions, 'create-cluster', newFile, standaloneFile, {
+      captured: addressCaptureName,
+    }),
     on(node, 'rm', standaloneFile),
     on(node, 'mv', newFile, file),
   ];

@@ -21,10 +21,10 @@
 <!-- At a zoom too small for the labels, the links are still listed in the side panel. -->
 {#if canvas.arrows.length > 0 && canvas.zoom >= minZoomForLinkLabels}
   <div role="group" aria-label={labWords.replication.links}>
-    {#each canvas.arrows as { link, label } (link.key)}
+    {#each canvas.arrows as { link, label: labelBox } (link.key)}
       <button
-        class={['link nopan', label.is, link.state, { odd: link.isDegraded }]}
-        style="left:{label.x}px;top:{label.y}px;width:{label.width /
+        class={['link nopan', labelBox.is, link.state, { odd: link.isDegraded }]}
+        style="left:{labelBox.x}px;top:{labelBox.y}px;width:{labelBox.width /
           canvas.contentScale}px;height:{arrowLabelHeightPx}px"
         title={link.label}
         aria-label={link.label}

@@ -77,9 +77,9 @@ function buildAllTables(network: IndexedNetwork, { kind, owner, port }: NetworkO
     return [
       portTable(
         network,
-        owner.ports.map((one) => ({ kind, owner, port: one })),
+        owner.ports.map((ownersPort) => ({ kind, owner, port: ownersPort })),
       ),
-      ...owner.ports.map((one) => gatewayTable(network, one)),
+      ...owner.ports.map((ownersPort) => gatewayTable(network, ownersPort)),
       routeTable(network, owner, owner.routes),
       policyTable(owner),
       natTable(network, owner.nat),
@@ -94,7 +94,7 @@ function buildAllTables(network: IndexedNetwork, { kind, owner, port }: NetworkO
     return [
       portTable(
         network,
-        owner.ports.map((one) => ({ kind, owner, port: one })),
+        owner.ports.map((ownersPort) => ({ kind, owner, port: ownersPort })),
       ),
       ...ruleTables,
       balancerTable(network, owner.loadBalancers),
@@ -110,13 +110,13 @@ function buildAllTables(network: IndexedNetwork, { kind, owner, port }: NetworkO
 }
 
 /**
- * Builds the table of ports. A port's peer is the port at the other end of a link between a switch and a router. A
+ * Builds the table of ports. Where a switch and a router are connected, each of the two ports is the other's *peer*. A
  * healthy port (tone `plain`) that has a peer shows the peer's switch or router instead of a status.
  */
 function portTable(network: IndexedNetwork, ownedPorts: readonly OwnedPort[]): NetworkTable {
-  const rows = ownedPorts.map((owned): NetworkTableRow => {
-    const { kind, port } = owned;
-    const status = getPortStatus(network, owned);
+  const rows = ownedPorts.map((ownedPort): NetworkTableRow => {
+    const { kind, port } = ownedPort;
+    const status = getPortStatus(network, ownedPort);
     const peer = network.peers.get(port.id);
     const showsPeer = status.tone === 'plain' && peer !== undefined;
     const addresses = kind === 'switch' ? port.ips : port.networks;
@@ -130,20 +130,25 @@ function portTable(network: IndexedNetwork, ownedPorts: readonly OwnedPort[]): N
  * Builds the table of a router port's gateway chassis. Each row has the node, its role (such as active or standby), the
  * state of its liveness check (BFD) and its priority. The tone `leads` highlights the active chassis.
  */
-function gatewayTable({ southbound, ports }: IndexedNetwork, { name, gateways, activeOn }: RouterPort): NetworkTable {
+function gatewayTable(
+  { southbound, ports }: IndexedNetwork,
+  { name, gateways, activeOn: activeChassis }: RouterPort,
+): NetworkTable {
   const { roles } = words;
   // The port's own name, or a friendlier name for what the port leads to.
   const title = portTitle(ports, name);
   const rows = gateways.map((gateway): NetworkTableRow => {
-    const isActive = southbound.answers && gateway.runs && gateway.chassis === activeOn?.chassis;
+    const { runs: isNodeRunning } = gateway;
+    const isActive = southbound.answers && isNodeRunning && gateway.chassis === activeChassis?.chassis;
     let role: NetworkTableCell = { text: southbound.answers ? roles.standby : roles.unknown };
-    if (!gateway.runs) role = { text: gateway.node === null ? roles.missing : roles.down, tone: 'fault' };
+    if (!isNodeRunning) role = { text: gateway.node === null ? roles.missing : roles.down, tone: 'fault' };
     else if (isActive) role = { text: roles.active, tone: 'leads' };
     const bfd: NetworkTableCell = { text: words.bfd(gateway.bfd), tone: gateway.bfd === 'down' ? 'fault' : 'idle' };
     const node: NetworkTableCell = { text: getChassisLabel(gateway), tone: isActive ? 'leads' : 'plain' };
     return { cells: [node, role, bfd, dimCell(words.priority(gateway.priority))] };
   });
-  return { title: words.gateways, note: title === name ? words.of(name) : words.towards(title), rows };
+  const hasFriendlyName = title !== name;
+  return { title: words.gateways, note: hasFriendlyName ? words.towards(title) : words.of(name), rows };
 }
 
 /**
@@ -241,7 +246,7 @@ function aclTable(acls: readonly Acl[], switchTitle: string): NetworkTable {
 function groupTable(network: IndexedNetwork, groups: readonly PortGroup[]): NetworkTable {
   const rows = groups.map(({ name, ports, acls }): NetworkTableRow => ({
     cells: [{ text: name }, dimCell(networkWords.picture.acls(acls.length))],
-    secondLine: joinFirst(ports.map((port) => portTitle(network.ports, port))),
+    secondLine: joinTruncated(ports.map((port) => portTitle(network.ports, port))),
   }));
   return { title: words.groups, rows };
 }
@@ -254,11 +259,11 @@ function addressSetTable(network: IndexedNetwork, acls: readonly Acl[]): Network
     .filter(({ name }) => referencedNames.has(name))
     .map(({ name, addresses }): NetworkTableRow => ({
       cells: [{ text: name }],
-      secondLine: joinFirst(addresses) || words.emptySet,
+      secondLine: joinTruncated(addresses) || words.emptySet,
     }));
   return { title: words.sets, rows };
 }
 
 /** Joins the first items with spaces, and counts the rest, e.g. `a b +3`. */
-const joinFirst = (items: readonly string[], maxItems = 24) =>
+const joinTruncated = (items: readonly string[], maxItems = 24) =>
   [...items.slice(0, maxItems), ...(items.length > maxItems ? [`+${items.length - maxItems}`] : [])].join(' ');

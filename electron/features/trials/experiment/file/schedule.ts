@@ -13,10 +13,7 @@ import { nodeVerbs } from '../../../../../shared/text/node-verbs.ts';
 import { formatDiskFaultTitle, type DiskFault } from '../../../../../shared/model/disk.ts';
 import { upgradeId } from '../../../../../shared/model/recipe.ts';
 
-/**
- * The limits of an experiment's schedule. `waits`: the sum of all waits, in milliseconds. `faults`: the default and
- * maximum number of faults generated from a seed.
- */
+/** The limits of an experiment's schedule. */
 export const scheduleLimits = { steps: 200, waits: 600_000, faults: { usual: 3, most: 20 } } as const;
 
 /** What a step of an experiment does, without the nodes that it applies to. */
@@ -64,9 +61,9 @@ export const sumWaitsMs = (steps: readonly ScheduleStep[]): number =>
 /** Converts a `partition` step to the `Partition` that it requests. */
 export function toStepPartition({ shape, sizes, nodes }: Extract<ScheduleStep, { kind: 'partition' }>): Partition {
   // `nodes` lists the sides one after the other, so sizes [1, 2] split [a, b, c] into [a] and [b, c].
-  const remaining = [...nodes];
+  const remainingNodes = [...nodes];
   return shape === 'groups'
-    ? { shape, groups: sizes.map((size) => remaining.splice(0, size)) }
+    ? { shape, groups: sizes.map((size) => remainingNodes.splice(0, size)) }
     : { shape, node: nodes[0] };
 }
 
@@ -87,19 +84,21 @@ export function listStepLinks(step: Extract<ScheduleStep, { kind: 'link' }>, all
  */
 export function describeScheduleStep(step: ScheduleStep, actions: readonly Pick<ActionInfo, 'id' | 'title'>[]): string {
   const nodes = step.nodes.map(formatNodeOrRole);
-  const [first = '', second] = nodes;
+  const [firstNode = '', secondNode] = nodes;
   switch (step.kind) {
     case 'wait':
       return `Wait ${step.ms / 1000} s`;
     case 'node':
-      return `${nodeVerbs[step.action]} ${first}`;
+      return `${nodeVerbs[step.action]} ${firstNode}`;
     case 'disk':
-      return formatDiskFaultTitle(step.fault, first);
+      return formatDiskFaultTitle(step.fault, firstNode);
     case 'partition':
       return `${describePartitionRequest(toStepPartition(step))}${describeScope(step)}`;
     case 'link': {
-      const linkTitle = step.oneWay ? `Link from ${first} to ${second}` : `Link between ${first} and ${second}`;
-      const subject = second === undefined ? 'All links' : linkTitle;
+      const linkTitle = step.oneWay
+        ? `Link from ${firstNode} to ${secondNode}`
+        : `Link between ${firstNode} and ${secondNode}`;
+      const subject = secondNode === undefined ? 'All links' : linkTitle;
       return `${subject}${describeScope(step.fault)}: ${describeLinkEffect(step.fault)}`;
     }
     case 'action': {
@@ -108,7 +107,7 @@ export function describeScheduleStep(step: ScheduleStep, actions: readonly Pick<
         nodes[0] ?? null,
       );
       // A node can be upgraded in several steps, which only their settings tell apart.
-      const settings = step.action === upgradeId ? Object.entries(step.settings).map((one) => one.join('=')) : [];
+      const settings = step.action === upgradeId ? Object.entries(step.settings).map((entry) => entry.join('=')) : [];
       return settings.length === 0 ? title : `${title} (${settings.join(', ')})`;
     }
     case 'heal':

@@ -17,6 +17,9 @@ import {
  */
 export type FieldDescriber = (observed: ViewValue, still: string) => string;
 
+/** The value of `still` for a sentence without that word. */
+const withoutStill = '';
+
 /**
  * Returns the replica that a field belongs to. `owners` are the list items along its path: a database, then a replica.
  */
@@ -36,7 +39,7 @@ export const databaseFieldDescribers: Readonly<Record<string, FieldDescriber>> =
   'databases.quorum.leader': (observed, still) => {
     const database = getOwningDatabase(observed);
     const { leader } = database.quorum;
-    return leader === null ? describeQuorumState(database, '') : describeLeader(leader, database, still);
+    return leader === null ? describeQuorumState(database, withoutStill) : describeLeader(leader, database, still);
   },
   'databases.quorum.voters': (observed) =>
     `${describeFieldOwner(observed)} has ${formatCountOrNone(observed.value, 'voter')}`,
@@ -52,14 +55,15 @@ export const databaseFieldDescribers: Readonly<Record<string, FieldDescriber>> =
   'databases.replicas.term': describeTerm,
   'databases.replicas.kind': (observed, still) => describeReplicaKind(observed, still),
   'databases.replicas.leads': (observed, still) => {
-    const [{ node }, database] = [getReplica(observed), getOwningDatabase(observed)];
+    const { node } = getReplica(observed);
+    const database = getOwningDatabase(observed);
     if (observed.value === true) return describeLeader(node, database, still);
     return hasVotes(database)
       ? `${node} does not lead ${describeDatabaseName(database)}`
-      : describeReplicaKind(observed, '');
+      : describeReplicaKind(observed, withoutStill);
   },
   'databases.replicas.leader': (observed, still) => {
-    if (getReplica(observed).leads === true) return describeReplicaKind(observed, '');
+    if (getReplica(observed).leads === true) return describeReplicaKind(observed, withoutStill);
     const verb = hasVotes(getOwningDatabase(observed)) ? 'follows' : 'replicates from';
     const predicate = observed.value === null ? `${verb} no node` : `${still}${verb} ${String(observed.value)}`;
     return `${describeFieldOwner(observed)} ${predicate}`;
@@ -70,9 +74,9 @@ export const databaseFieldDescribers: Readonly<Record<string, FieldDescriber>> =
       : `${still}replicates from ${String(observed.value)}`,
   ),
   'databases.replicas.sync.connected': standbyDescriber((observed, still) => {
-    const { node, from = '' } = getReplica(observed).sync ?? {};
+    const { node: sourceNode, from: sourceAddress = '' } = getReplica(observed).sync ?? {};
     if (observed.value === null) return 'has not shown its connection yet';
-    return `is ${observed.value === true ? still : 'not '}connected to ${node ?? from}`;
+    return `is ${observed.value === true ? still : 'not '}connected to ${sourceNode ?? sourceAddress}`;
   }),
   'databases.replicas.sync.behind': standbyDescriber(lagDescriber('row')),
   'databases.replicas.sync.lag.bytes': standbyDescriber(lagDescriber('byte')),
@@ -92,7 +96,7 @@ function describeTerm(observed: ViewValue): string {
 function standbyDescriber(describePredicate: FieldDescriber): FieldDescriber {
   return (observed, still) =>
     getReplica(observed).sync === undefined
-      ? describeReplicaKind(observed, '')
+      ? describeReplicaKind(observed, withoutStill)
       : `${describeFieldOwner(observed)} ${describePredicate(observed, still)}`;
 }
 
@@ -117,22 +121,24 @@ function describeLeader(node: string, database: DatabaseInFacts, still: string):
 
 /** Counts the responding servers, e.g. `2 of 3 voters of OVN NB respond`. */
 function describeResponding(database: DatabaseInFacts): string {
-  const { votes, voters, members, answering } = database.quorum;
-  const total = votes ? formatCountOrNone(voters, 'voter') : formatCountOrNone(members.length, 'server');
-  return `${answering} of ${total} of ${describeDatabaseName(database)} ${plural(answering, 'responds', 'respond')}`;
+  const { votes: usesVotes, voters, members, answering: respondingCount } = database.quorum;
+  const total = usesVotes ? formatCountOrNone(voters, 'voter') : formatCountOrNone(members.length, 'server');
+  return `${respondingCount} of ${total} of ${describeDatabaseName(database)} ${plural(respondingCount, 'responds', 'respond')}`;
 }
 
 /** Says whether a database has a quorum or a leader, e.g. `OVN NB still has no quorum: …`. */
 function describeQuorumState(database: DatabaseInFacts, still: string): string {
-  const { state, votes, leader, leaders, answering, voters, needed } = database.quorum;
+  const { state, votes: usesVotes, leader, leaders, answering: respondingCount, voters, needed } = database.quorum;
   const name = describeDatabaseName(database);
   const { first: leaderNoun, firsts: leadersNoun } = getRoleNouns(database);
-  const respondingVoters = `${answering} of ${formatCountOrNone(voters, 'voter')} ${plural(answering, 'responds', 'respond')}`;
+  const respondingPhrase = `${respondingCount} of ${formatCountOrNone(voters, 'voter')} ${plural(respondingCount, 'responds', 'respond')}`;
   switch (state) {
     case 'quorum':
-      return votes ? `${name} ${still}has quorum: ${respondingVoters}` : describeLeader(leader ?? '', database, still);
+      return usesVotes
+        ? `${name} ${still}has quorum: ${respondingPhrase}`
+        : describeLeader(leader ?? '', database, still);
     case 'lost':
-      return `${name} ${still}has no quorum: ${respondingVoters}, ${needed} ${plural(needed, 'is', 'are')} needed`;
+      return `${name} ${still}has no quorum: ${respondingPhrase}, ${needed} ${plural(needed, 'is', 'are')} needed`;
     case 'no-leader':
       return `${name} ${still}has no ${leaderNoun}`;
     case 'split':
@@ -144,7 +150,8 @@ function describeQuorumState(database: DatabaseInFacts, still: string): string {
 
 /** Describes a server's role or state, e.g. `node-2 is still paused`. */
 function describeReplicaKind(observed: ViewValue, still: string): string {
-  const [{ node, kind }, database] = [getReplica(observed), getOwningDatabase(observed)];
+  const { node, kind } = getReplica(observed);
+  const database = getOwningDatabase(observed);
   const server = describeFieldOwner(observed);
   switch (kind) {
     case 'leader':

@@ -10,17 +10,19 @@ import { ServerFiles } from '../ovsdb/server-files.ts';
 import { hasServerRoleChanged, readServerRow, serverRowRequest, type ServerRow } from '../ovsdb/server-row.ts';
 
 export interface RaftSourceOptions extends Pick<DatabaseServerOptions, 'sockets' | 'node' | 'database' | 'now'> {
-  readonly onChange: (what: SourceChange) => void;
+  readonly onChange: (change: SourceChange) => void;
 }
 
-/**
- * What has changed about a server.
- * `row`: its `_Server` row shows another role, or it has started or stopped responding.
- * `status`: `cluster/status` shows another role, term or leader.
- * `same`: only the elapsed times in the status differ.
- * `facts`: anything else.
- */
-export type SourceChange = 'row' | 'status' | 'facts' | 'same';
+/** What has changed about a server. */
+export type SourceChange =
+  // Its `_Server` row shows another role, or it has started or stopped responding.
+  | 'row'
+  // `cluster/status` shows another role, term or leader.
+  | 'status'
+  // Only the elapsed times in `cluster/status` differ.
+  | 'same'
+  // Anything else.
+  | 'facts';
 
 const statusTimeoutMs = 2000;
 /** The age at which a status is stale. */
@@ -44,17 +46,20 @@ const newEntryPollIntervalMs = 250;
 export class DatabaseSource {
   readonly #server: DatabaseServer;
   readonly files: ServerFiles;
-  #tables: OvsdbTables | null = null;
+  #serverTables: OvsdbTables | null = null;
   #row: ServerRow | null = null;
   /** Whether the row belongs to the current session. After a restart, a server may have another role. */
   #isRowCurrent = false;
   /** The last time at which the server responded in an earlier session. Its row was true until then. */
-  #lastHeardAt: Millis | null = null;
+  #lastResponseOfEarlierSessionAt: Millis | null = null;
   #status: ClusterStatus | null = null;
   /** When the status was read, or null while there is none in this session. */
   #statusAt: Millis | null = null;
   #hasLeftCluster = false;
-  /** A changed row that is held back until the matching status has been read. */
+  /**
+   * A changed row that is held back until the matching status has been read. It is wrapped because the row itself can
+   * be null.
+   */
   #pendingRow: { row: ServerRow | null } | null = null;
 
   constructor(private readonly options: RaftSourceOptions) {
@@ -62,11 +67,11 @@ export class DatabaseSource {
       ...options,
       pollCommand: 'cluster/status',
       pollIntervalMs: 3000,
-      onSession: () => this.#sessionChanged(),
+      onSession: () => this.#resetForNewSession(),
       begin: (monitors) => this.#monitorRow(monitors),
       onBegun: () => {
         this.files.refresh();
-        this.#rowChanged(this.#readRow());
+        this.#handleRow(this.#readRow());
       },
       poll: (session) => this.#pollStatus(session),
       onChange: () => {
@@ -99,7 +104,7 @@ export class DatabaseSource {
   /** When the server last responded. Null until it has sent the row of its database. */
   get lastAnswerAt(): Millis | null {
     if (this.#row === null && !this.#hasLeftCluster) return null;
-    return this.#isRowCurrent ? this.#server.lastAnswerAt : this.#lastHeardAt;
+    return this.#isRowCurrent ? this.#server.lastAnswerAt : this.#lastResponseOfEarlierSessionAt;
   }
 
   /** The server's `_Server` row. After the session has ended, this is the last known value. */
@@ -134,7 +139,8 @@ export class DatabaseSource {
    */
   get settled(): boolean {
     if (!this.answers) return this.absent || this.lastAnswerAt !== null || this.#server.silent;
-    return this.#row?.model !== 'clustered' || this.#statusAt !== null || this.#hasLeftCluster;
+    const needsStatus = this.#row?.model === 'clustered' && !this.#hasLeftCluster;
+    return !needsStatus || this.#statusAt !== null;
   }
 
   /**
@@ -145,10 +151,7 @@ export class DatabaseSource {
     return this.#row?.connected === true ? 1 : 0;
   }
 
-  /**
-   * Whether this server shows that its node responds. The observer in `observe-ovn.ts` combines this for all servers of
-   * a node.
-   */
+  /** Whether this server shows that its node responds. */
   get nodeResponds(): boolean {
     return this.answers;
   }
@@ -175,8 +178,8 @@ export class DatabaseSource {
     this.#server.close();
   }
 
-  #sessionChanged(): void {
-    this.#lastHeardAt = this.lastAnswerAt;
+  #resetForNewSession(): void {
+    this.#lastResponseOfEarlierSessionAt = this.lastAnswerAt;
     this.#isRowCurrent = false;
     this.#statusAt = null;
     this.#pendingRow = null;
@@ -184,23 +187,23 @@ export class DatabaseSource {
 
   async #monitorRow(monitors: OvsdbMonitors): Promise<void> {
     const request = serverRowRequest(this.options.database.name);
-    this.#tables = await monitors.follow(
+    this.#serverTables = await monitors.follow(
       '_Server',
       request,
-      () => this.#rowChanged(this.#readRow()),
+      () => this.#handleRow(this.#readRow()),
       firstResponseTimeoutMs,
     );
   }
 
   #readRow(): ServerRow | null {
-    return this.#tables === null ? null : readServerRow(this.#tables);
+    return this.#serverTables === null ? null : readServerRow(this.#serverTables);
   }
 
   /**
    * Handles a pushed row. If another row is being held back, the new one replaces it. A row with an unchanged role is
    * reported at once. A row with a new role is held back.
    */
-  #rowChanged(row: ServerRow | null): void {
+  #handleRow(row: ServerRow | null): void {
     if (row !== null && row.model !== 'clustered') this.#hasLeftCluster = false;
     if (this.#pendingRow !== null) {
       this.#pendingRow.row = row;
@@ -216,7 +219,7 @@ export class DatabaseSource {
     // The role has changed. The row is reported after the next status has been read, or after `roleChangeDelayMs`.
     const pending = { row };
     this.#pendingRow = pending;
-    const report = () => {
+    const reportPendingRow = () => {
       cancelTimer();
       if (this.#pendingRow !== pending) return;
       this.#row = pending.row;
@@ -224,8 +227,8 @@ export class DatabaseSource {
       this.#pendingRow = null;
       this.options.onChange('row');
     };
-    const cancelTimer = nodeTimers.after(roleChangeDelayMs, report);
-    void this.#server.pollFresh().then(report);
+    const cancelTimer = nodeTimers.after(roleChangeDelayMs, reportPendingRow);
+    void this.#server.pollFresh().then(reportPendingRow);
   }
 
   /**
@@ -235,7 +238,7 @@ export class DatabaseSource {
   async #pollStatus(session: JsonRpcSession): Promise<void> {
     const row = this.#pendingRow === null ? this.#row : this.#pendingRow.row;
     // A server that has left its cluster closes the database, so it has no row.
-    const hasNoRow = this.#tables !== null && this.#readRow() === null;
+    const hasNoRow = this.#serverTables !== null && this.#readRow() === null;
     const isWorthPolling = hasNoRow || row?.model === 'clustered';
     if (!isWorthPolling) return;
     try {
@@ -253,7 +256,8 @@ export class DatabaseSource {
       const { term, role, leader } = this.#status;
       // If the row and the status disagree about leadership, report nothing yet: the matching row arrives in a moment,
       // over the other socket.
-      if (row?.leads !== (this.#status.role === 'leader')) return;
+      const leadsAccordingToStatus = role === 'leader';
+      if (row?.leads !== leadsAccordingToStatus) return;
       const hasRoleChanged =
         term !== previousStatus?.term || role !== previousStatus.role || leader !== previousStatus.leader;
       if (hasRoleChanged) this.options.onChange('status');
