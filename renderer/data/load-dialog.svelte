@@ -28,14 +28,14 @@
   }
   let { lab, sources, canAdd, onClose }: Props = $props();
 
-  const text = words.data;
+  const dataWords = words.data;
   const shell = getShell();
   const load = untrack(() => new PendingLoad(shell, lab, onClose));
   const harmlessErrors = $derived(load.preview?.errors.filter(({ losesData }) => !losesData) ?? []);
   let cancelButton = $state<HTMLButtonElement | null>(null);
 
   onMount(() => {
-    load.check(sources, false);
+    load.check(sources, /* adds to existing data */ false);
     return () => load.cancel();
   });
 
@@ -44,23 +44,30 @@
     load.check(load.sources.toSpliced(index, 1).toSpliced(index - 1, 0, source), load.add);
 </script>
 
-<Dialog open title={text.ask(load.name, load.lab)} lead={text.lead} width={600} {onClose} focus={() => cancelButton}>
+<Dialog
+  open
+  title={dataWords.ask(load.name, load.lab)}
+  lead={dataWords.lead}
+  width={600}
+  {onClose}
+  focus={() => cancelButton}
+>
   <div class="parts">
     {#if canAdd}
-      <div role="radiogroup" aria-label={text.mode}>
-        {#each [false, true] as add (add)}
+      <div role="radiogroup" aria-label={dataWords.mode}>
+        {#each [false, true] as addsToData (addsToData)}
           <Choice
             group="load-mode"
-            {...add ? text.add : text.replace}
-            checked={load.add === add}
+            {...addsToData ? dataWords.add : dataWords.replace}
+            checked={load.add === addsToData}
             disabled={load.isStarting}
-            onChoose={() => load.check(load.sources, add)}
+            onChoose={() => load.check(load.sources, addsToData)}
           />
         {/each}
       </div>
     {/if}
     {#if load.sources.length > 1}
-      <ol aria-label={text.order}>
+      <ol aria-label={dataWords.order}>
         {#each load.sources as source, index (source)}
           <li class="row t12">
             <span class="dim">{index + 1}.</span>
@@ -69,7 +76,7 @@
               small
               kind="quiet"
               icon={ArrowUp}
-              name={text.earlier(source.name)}
+              name={dataWords.earlier(source.name)}
               disabled={index === 0 || load.isStarting}
               onclick={() => moveUp(source, index)}
             />
@@ -82,23 +89,28 @@
         {#if load.error.detail}<pre class="listing">{load.error.detail}</pre>{/if}
       </Notice>
     {:else if load.preview === null}
-      <p class="row sub t12"><Mark kind="run" />{load.progress || text.checking(load.name)}</p>
+      <p class="row sub t12"><Mark kind="run" />{load.progress || dataWords.checking(load.name)}</p>
     {:else}
-      {@const { database, format, has, replaces, fix } = load.preview}
+      {@const { database, format, has: fileCounts, replaces: replacedCounts, fix } = load.preview}
       <DataFacts
         facts={[
-          [text.format, `${database}, ${format}`],
-          [load.add ? text.adds : text.has, formatDataCounts(has)],
-          [text.replaces, formatDataCounts(replaces)],
+          [dataWords.format, `${database}, ${format}`],
+          [load.add ? dataWords.adds : dataWords.has, formatDataCounts(fileCounts)],
+          [dataWords.replaces, formatDataCounts(replacedCounts)],
         ]}
         findings={load.preview}
       />
       {#if load.losses.length > 0}
-        <Notice kind="warn" urgent title={formatDataErrorCount(load.losses.length, true)} text={fix ?? ''}>
+        <Notice
+          kind="warn"
+          urgent
+          title={formatDataErrorCount(load.losses.length, /* loses data */ true)}
+          text={fix ?? ''}
+        >
           <ErrorList errors={load.losses} />
         </Notice>
       {/if}
-      <Fold title={text.harmless} count={harmlessErrors.length}><ErrorList errors={harmlessErrors} /></Fold>
+      <Fold title={dataWords.harmless} count={harmlessErrors.length}><ErrorList errors={harmlessErrors} /></Fold>
     {/if}
   </div>
   {#snippet actions()}
@@ -111,7 +123,7 @@
       busy={load.isStarting}
       onclick={() => load.confirm()}
     >
-      {load.losses.length > 0 ? text.goAnyway : text.go(load.lab)}
+      {load.losses.length > 0 ? dataWords.goAnyway : dataWords.go(load.lab)}
     </Button>
   {/snippet}
 </Dialog>

@@ -3,8 +3,8 @@ import type { WireError } from '../../shared/errors.ts';
 import type { Parameter, Setting } from '../../shared/model/request.ts';
 
 /**
- * The values of a form for a recipe's or action's parameters. They are kept as typed, so that an error can be shown
- * beside them.
+ * The values of a form for a recipe's or action's parameters. They are stored as the user entered them, even if
+ * invalid.
  */
 export type ParameterValues = Record<string, Setting>;
 
@@ -14,22 +14,23 @@ export function getParameterDefaults(parameters: readonly Parameter[]): Paramete
 }
 
 /**
- * Returns the form values to send. Empty fields are left out, so that their defaults apply. An empty text whose default
- * is not empty is sent, because the user may have cleared it on purpose.
+ * Returns the form values to send. Empty fields are left out, so that their defaults apply. The exception is a text
+ * field whose default is not empty, because the user may have cleared it on purpose.
  */
 export function omitEmptyValues(values: ParameterValues, parameters: readonly Parameter[]): Record<string, Setting> {
   const clearableKeys = new Set(
-    parameters.filter(({ type, default: value }) => type === 'text' && value !== '').map(getKey),
+    parameters.filter(({ type, default: defaultValue }) => type === 'text' && defaultValue !== '').map(getKey),
   );
   return Object.fromEntries(Object.entries(values).filter(([key, value]) => value !== '' || clearableKeys.has(key)));
 }
 
 /**
  * Returns the suffix that is shown after a numeric field: its unit, or the converted value if the text has its own
- * unit, e.g. `= 1024 MiB` for `1G`.
+ * unit, e.g. `= 1024 MiB` for `1G`. Empty if the text is invalid.
  */
 export function formatUnitSuffix(text: string, amountSpec: AmountSpec): string {
-  if (text.trim() === '' || !Number.isNaN(parseYamlNumber(text.trim()))) return amountSpec.unit;
+  const isEmptyOrPlainNumber = text.trim() === '' || !Number.isNaN(parseYamlNumber(text.trim()));
+  if (isEmptyOrPlainNumber) return amountSpec.unit;
   const parsed = parseAmount(text, amountSpec);
   return 'value' in parsed ? `= ${parsed.value} ${amountSpec.unit}` : '';
 }
@@ -53,7 +54,7 @@ export function replaceKeysWithTitles(
   titles: readonly (readonly [key: string, title: string])[],
 ): string {
   return titles.reduce(
-    (titled, [key, title]) => titled.replaceAll(`\`${key}\``, title).replaceAll(`\`settings.${key}\``, title),
+    (result, [key, title]) => result.replaceAll(`\`${key}\``, title).replaceAll(`\`settings.${key}\``, title),
     text,
   );
 }

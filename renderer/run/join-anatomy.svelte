@@ -21,16 +21,13 @@
 
   const node = $derived(findJoiningNode(step) ?? '');
   const stages = $derived(listJoinStages(run, step, lab.view, lab.events));
-  const marks = { done: 'ok', now: 'run', todo: 'todo' } as const;
+  const markByState = { done: 'ok', now: 'run', todo: 'todo' } as const;
   /** Formats the time from the start of the step until a stage was reached. */
   function formatStageTime({ at }: JoinStage): string {
     if (at === null || step.startedAt === null) return '';
     return at <= step.startedAt ? words.run.join.earlier : formatPreciseDuration(at - step.startedAt);
   }
-  /**
-   * Returns a stage's tooltip. `when` says what must be observed for the stage, and the state `none` means that the
-   * node gets no replica of the stage's database.
-   */
+  /** Returns a stage's tooltip. The state `none` means that the node gets no replica of the stage's database. */
   function describeStage({ state, when, at }: JoinStage): string {
     if (state === 'none') return words.run.join.noCopy(node);
     return state === 'done'
@@ -44,7 +41,7 @@
     {#each stages as stage (stage.id)}
       <li class={stage.state} title={describeStage(stage)}>
         {#if stage.state === 'none'}<Glyph kind="none" size={14} name={describeStage(stage)} />
-        {:else}<Mark kind={marks[stage.state]} size={14} name={describeStage(stage)} />{/if}
+        {:else}<Mark kind={markByState[stage.state]} size={14} name={describeStage(stage)} />{/if}
         <span class="name">{stage.title}</span>
         <span class="time">{formatStageTime(stage)}</span>
       </li>

@@ -20,8 +20,7 @@ export interface JoinStage {
   readonly title: string;
   readonly state: 'done' | 'now' | 'todo' | 'none';
   /**
-   * When the stage was observed, by the backend's clock. Null if it is not done, or was already done when the page
-   * began to observe the lab.
+   * By the backend's clock. Null if the stage is not done, or was already done when the page began to observe the lab.
    */
   readonly at: Millis | null;
   /** A sentence that says what has to be observed for the stage to be done. */
@@ -33,16 +32,16 @@ interface StageDefinition {
   readonly id: string;
   readonly title: string;
   readonly when: string;
-  /** Recognises the event that reports the stage, among those since the join began. */
+  /** Whether an event reports that the stage is done. */
   readonly event?: (event: LabEvent) => boolean;
   /**
    * Whether the current view shows the stage as done. This is the fallback for an event that is missing because nobody
    * was observing the lab at the time.
    */
   readonly isDoneInView: boolean;
-  /** When the stage was reached, for a stage that has no event. */
+  /** Set for a stage that has no event. */
   readonly at?: Millis | null;
-  /** Whether the node has joined without a replica of this stage's database. */
+  /** Whether the node has joined, but holds no replica of this stage's database. */
   readonly none?: boolean;
 }
 
@@ -74,11 +73,11 @@ export function listJoinStages(
   if (node === null || view === null || step.startedAt === null) return [];
   // The step that creates the node's join token, for products that use one.
   const tokenStep = run.steps.find(({ id }) => id === `add:${node}`);
-  // The membership database stores the product's member list, and is always the first database. A product has a member
-  // list if it uses join tokens or already lists members. Other products only get the replica stages.
+  // A product has a member list if it uses join tokens or already lists members. Its first database then stores that
+  // list. Other products only get the replica stages.
   const hasMemberList = tokenStep !== undefined || view.members.length > 0;
   const membershipDatabase = hasMemberList ? view.databases[0] : undefined;
-  const stages = [
+  const definitions = [
     ...(tokenStep === undefined ? [] : [tokenStage(tokenStep, node)]),
     ...(membershipDatabase === undefined ? [] : admissionStages(node, view)),
     ...replicaStages(step, node, view, membershipDatabase),
@@ -86,17 +85,17 @@ export function listJoinStages(
   ];
   const { startedAt } = step;
   const eventsSinceStart = events.filter(({ timestamp }) => Date.parse(timestamp) >= startedAt);
-  const evaluations = stages.map((stage) => {
-    const event = stage.event === undefined ? undefined : eventsSinceStart.find(stage.event);
-    const at = event === undefined ? (stage.at ?? null) : Date.parse(event.timestamp);
-    return { stage, at, done: event !== undefined || stage.isDoneInView };
+  const evaluations = definitions.map((definition) => {
+    const event = definition.event === undefined ? undefined : eventsSinceStart.find(definition.event);
+    const doneAt = event === undefined ? (definition.at ?? null) : Date.parse(event.timestamp);
+    return { definition, at: doneAt, isDone: event !== undefined || definition.isDoneInView };
   });
-  const currentStage = step.state === 'running' ? evaluations.find(({ done }) => !done) : undefined;
+  const firstPending = step.state === 'running' ? evaluations.find(({ isDone }) => !isDone) : undefined;
   return evaluations.map((evaluation): JoinStage => {
-    const { id, title, when, none: hasNoReplica } = evaluation.stage;
-    if (evaluation.done) return { id, title, when, state: 'done', at: evaluation.at };
+    const { id, title, when, none: hasNoReplica } = evaluation.definition;
+    if (evaluation.isDone) return { id, title, when, state: 'done', at: evaluation.at };
     if (hasNoReplica === true) return { id, title, when, state: 'none', at: null };
-    return { id, title, when, state: evaluation === currentStage ? 'now' : 'todo', at: null };
+    return { id, title, when, state: evaluation === firstPending ? 'now' : 'todo', at: null };
   });
 }
 
@@ -109,11 +108,11 @@ function admissionStages(node: string, view: LabView): readonly StageDefinition[
   const member = view.members.find(({ name }) => name === node);
   // A member event names the member in `actor_id`. If it reports a change, `attributes.is` has the new value.
   const isMemberEvent = ({ type, actor_id: name }: LabEvent) => type === 'member' && name === node;
-  const { trust, member: memberTexts } = words.run.join;
+  const { trust: trustTexts, member: memberTexts } = words.run.join;
   return [
     {
       id: 'trust',
-      ...trust(node),
+      ...trustTexts(node),
       event: (event) => isMemberEvent(event) && event.action === 'added',
       isDoneInView: member !== undefined,
     },
@@ -149,10 +148,7 @@ function replicaStages(
     }));
 }
 
-/**
- * Maps the kind of a node's replica of the membership database to the node's role, for products whose member list uses
- * other terms for roles.
- */
+/** The member role that each kind of replica of the membership database implies. */
 const rolesByReplicaKind: Partial<Record<ReplicaKind, string>> = {
   leader: 'voter',
   voter: 'voter',
@@ -161,19 +157,19 @@ const rolesByReplicaKind: Partial<Record<ReplicaKind, string>> = {
 };
 
 /**
- * Returns a node's role as `voter`, `stand-by`, `spare` or `noRole`. If the member list uses another term, the role
- * follows from the node's replica.
+ * Returns a node's role as `voter`, `stand-by`, `spare`, or `noRole` if it is not known yet. If the member list uses
+ * another term, the role follows from the node's replica.
  */
 function getMemberRole(node: string, view: LabView, membershipDatabase: DatabaseView): string {
   const listedRole = view.members.find(({ name }) => name === node)?.role ?? noRole;
   if ([noRole, ...Object.values(rolesByReplicaKind)].includes(listedRole)) return listedRole;
-  const replica = membershipDatabase.replicas.find((one) => one.node === node);
+  const replica = membershipDatabase.replicas.find((candidate) => candidate.node === node);
   return rolesByReplicaKind[replica?.kind ?? 'none'] ?? noRole;
 }
 
 /**
  * Builds the last stage, in which the node has its final role. In a lab of at least three nodes, the first three
- * members become voters. For any other member, the final role is unknown (`noRole`) until the product reports it.
+ * members become voters. For any other member, the first role that the product reports counts as final.
  */
 function finalRoleStage(node: string, view: LabView, membershipDatabase: DatabaseView): StageDefinition {
   const role = getMemberRole(node, view, membershipDatabase);

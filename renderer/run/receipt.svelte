@@ -10,9 +10,11 @@
   }
   let { receipt }: Props = $props();
   const kinds = ['container', 'network', 'volume', 'snapshot'] as const;
-  const removed = $derived(
+  const removedNamesByKind = $derived(
     kinds
-      .map((kind) => [kind, receipt.removed.filter((object) => object.kind === kind).map(({ name }) => name)] as const)
+      .map(
+        (kind) => [kind, receipt.removed.filter((resource) => resource.kind === kind).map(({ name }) => name)] as const,
+      )
       .filter(([, names]) => names.length > 0),
   );
 </script>
@@ -22,13 +24,13 @@
     {words.run.receipt.removed} <span class="dim t12">{words.run.receipt.in(formatPreciseDuration(receipt.ms))}</span>
   </h3>
   <dl>
-    {#each removed as [kind, names] (kind)}
+    {#each removedNamesByKind as [kind, names] (kind)}
       <dt>{words.run.receipt.kinds[kind]}</dt>
       <dd>
         {#each names as name (name)}<span><Mark kind="ok" size={14} /><code>{name}</code></span>{/each}
       </dd>
     {/each}
-    {#if removed.length === 0}<dt></dt>
+    {#if removedNamesByKind.length === 0}<dt></dt>
       <dd class="dim">{words.ask.nothing}</dd>{/if}
     {#if receipt.closedTerminals > 0}
       <dt>{words.ask.terminals}</dt>
@@ -49,9 +51,9 @@
   {/if}
   {#if receipt.remained.length > 0}
     <dl>
-      {#each receipt.remained as object (`${object.kind}:${object.name}`)}
-        <dt>{words.run.receipt.kinds[object.kind]}</dt>
-        <dd><span><Mark kind="warn" size={14} /><code>{object.name}</code></span> {object.why}</dd>
+      {#each receipt.remained as resource (`${resource.kind}:${resource.name}`)}
+        <dt>{words.run.receipt.kinds[resource.kind]}</dt>
+        <dd><span><Mark kind="warn" size={14} /><code>{resource.name}</code></span> {resource.why}</dd>
       {/each}
     </dl>
   {/if}

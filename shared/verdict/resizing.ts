@@ -3,40 +3,51 @@ import type { Tally } from '../model/quorum.ts';
 import { computeMargin, listObstacles } from './write-requirements.ts';
 import { getMajority } from './votes.ts';
 
-/**
- * Whether enough votes remain after the `lost` nodes fail. Unlike `canWrite`, this ignores whether clients can write.
- */
-export const keepsQuorum = (votes: Pick<Tally, 'voting' | 'needed' | 'voters'>, lost: readonly string[]): boolean =>
-  listObstacles([quorumRequirement('', votes)], lost).length === 0;
+/** Stand-ins for names that do not affect the results. */
+const anyDatabaseName = '';
+const joiningNodeName = '(new)';
 
-/** The votes of a database after a member has joined or left. */
+/** Whether enough voters remain after `lostNodes` fail. Clients may still be unable to write for other reasons. */
+export const keepsQuorum = (
+  tally: Pick<Tally, 'voting' | 'needed' | 'voters'>,
+  lostNodes: readonly string[],
+): boolean => listObstacles([quorumRequirement(anyDatabaseName, tally)], lostNodes).length === 0;
+
+/** The quorum of a database after a member has joined or left. */
 export interface ResizedQuorum {
   readonly voters: number;
   readonly needed: number;
-  /** The number of voters that work. */
   readonly workingVoters: number;
   readonly hasQuorum: boolean;
+  /** The number of voters that can fail without losing the quorum. */
   readonly canLose: number;
 }
 
-/** Computes the votes after one more working voter has joined. */
-export const getQuorumAfterJoin = ({ voters, voting }: Tally): ResizedQuorum =>
-  computeResizedQuorum(voters + 1, [...voting, '(new)']);
+/** Computes the quorum after one more working voter has joined. */
+export const getQuorumAfterJoin = ({ voters: voterCount, voting: workingVoterNodes }: Tally): ResizedQuorum =>
+  computeResizedQuorum(voterCount + 1, [...workingVoterNodes, joiningNodeName]);
 
 /**
- * Computes the votes after a node has left. If the node's server was recreated, the old server is still listed as a
+ * Computes the quorum after a node has left. If the node's server was recreated, the old server is still listed as a
  * second voter, and both are removed.
  */
-export function getQuorumAfterLeave({ voters, voting, members }: Tally, node: string): ResizedQuorum {
-  const removedVoters = members.filter((name) => name === node).length;
+export function getQuorumAfterLeave(tally: Tally, node: string): ResizedQuorum {
+  const { voters: voterCount, voting: workingVoterNodes, members: allVoterNodes } = tally;
+  const removedVoterCount = allVoterNodes.filter((name) => name === node).length;
   return computeResizedQuorum(
-    voters - removedVoters,
-    voting.filter((name) => name !== node),
+    voterCount - removedVoterCount,
+    workingVoterNodes.filter((name) => name !== node),
   );
 }
 
-function computeResizedQuorum(voters: number, voting: readonly string[]): ResizedQuorum {
-  const votes = { voters, voting, needed: getMajority(voters) };
-  const canLose = computeMargin([quorumRequirement('', votes)]);
-  return { voters, needed: votes.needed, workingVoters: voting.length, hasQuorum: keepsQuorum(votes, []), canLose };
+function computeResizedQuorum(voterCount: number, workingVoterNodes: readonly string[]): ResizedQuorum {
+  const tally = { voters: voterCount, voting: workingVoterNodes, needed: getMajority(voterCount) };
+  const canLose = computeMargin([quorumRequirement(anyDatabaseName, tally)]);
+  return {
+    voters: voterCount,
+    needed: tally.needed,
+    workingVoters: workingVoterNodes.length,
+    hasQuorum: keepsQuorum(tally, []),
+    canLose,
+  };
 }

@@ -9,6 +9,7 @@ import { isPathArgument, isRecipeFolder } from '../recipes/recipe-path.ts';
 
 /** The options of `quorate deploy`. */
 export interface DeployOptions extends DeployInputOptions, ApprovalOptions {
+  /** Leave the lab as it is if the deploy fails. */
   readonly keep?: true;
   readonly replace?: true;
 }
@@ -17,7 +18,8 @@ export interface DeployOptions extends DeployInputOptions, ApprovalOptions {
  * Runs `quorate deploy`: deploys a lab from a recipe name, a recipe folder or a lab file, and prints the lab's name.
  */
 export async function runDeployCommand(cli: CliContext, target: string, options: DeployOptions): Promise<void> {
-  // The engine's health is ignored here, so that errors in the input are reported before a missing engine.
+  // This call checks the engine's health. Its result is ignored here, so that errors in the input are reported before a
+  // missing engine.
   await cli.client.call('engine.look', {});
   const deployInput = await readDeployInput(cli, target, options);
   if (options.trust) await trustFolder(cli, deployInput, options);
@@ -38,8 +40,8 @@ export async function runDeployCommand(cli: CliContext, target: string, options:
 }
 
 /**
- * Handles `--trust` by approving the recipe folder explicitly. This also covers a version that is already approved, for
- * which no backend call would ask for approval.
+ * Handles `--trust` by approving the recipe folder now. `withApproval` would skip that for a version that is already
+ * approved.
  */
 async function trustFolder(cli: CliContext, { review }: DeployInput, options: ApprovalOptions): Promise<void> {
   if (review !== null) {
@@ -58,10 +60,8 @@ async function trustFolder(cli: CliContext, { review }: DeployInput, options: Ap
  */
 function withReplaceHint(error: unknown, target: string): unknown {
   if (!(error instanceof LabError) || error.code !== 'input/taken' || error.field !== 'name') return error;
-  const applyHint =
-    isPathArgument(target) && !isRecipeFolder(target)
-      ? `, change that lab with \`${formatShellLine(['quorate', 'apply', target])}\`,`
-      : ',';
+  const isLabFile = isPathArgument(target) && !isRecipeFolder(target);
+  const applyHint = isLabFile ? `, change that lab with \`${formatShellLine(['quorate', 'apply', target])}\`,` : ',';
   const fix = `${error.fix ?? 'Use another name'}${applyHint} or add \`--replace\` to delete it with its data`;
   return new LabError(error.code, error.message, { field: 'name', fix });
 }

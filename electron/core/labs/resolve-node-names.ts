@@ -15,21 +15,23 @@ const rolesTimeoutMs = 10_000;
 
 /**
  * Resolves a command's node arguments, which are names or roles such as `leader`, to nodes. The servers are only
- * queried if there is a role among them.
+ * queried if there is a role among them. With `port`, roles refer to the database on that port.
  * @throws LabError 'input/unknown' | 'input/invalid' | 'engine/*'
  */
 export async function resolveLabNodeNames(
   { labs, recipes }: { readonly labs: Pick<Labs, 'find' | 'inspect'>; readonly recipes: Catalogue },
-  { lab, words, port }: CallInput<'node.resolve'>,
+  { lab, words: args, port }: CallInput<'node.resolve'>,
 ): Promise<readonly ResolvedNode[]> {
-  const found = await labs.find(lab);
-  const nodes = found.nodes.map(({ node }) => ({ name: node }));
-  const nonNodeArgs = words.filter((word) => !nodes.some(({ name }) => name === word));
-  // A member whose container is gone can still be removed, so any `node-N` is passed on for the command to check.
-  if (nonNodeArgs.every(isNumberedNodeName)) return words.map((node) => ({ node, says: null }));
-  const databases = findLabRecipe(recipes, readRequestOrGuess(lab, found), found)?.info.databases ?? [];
-  const unknownArg = nonNodeArgs.find((word) => findRole(word, databases) === undefined);
+  const resources = await labs.find(lab);
+  const nodes = resources.nodes.map(({ node }) => ({ name: node }));
+  const unmatchedArgs = args.filter((arg) => !nodes.some(({ name }) => name === arg));
+  // Any `node-N` counts as a name, even without a container, because a member whose container is gone can still be
+  // removed.
+  const areAllArgsNames = unmatchedArgs.every(isNumberedNodeName);
+  if (areAllArgsNames) return args.map((node) => ({ node, says: null }));
+  const databases = findLabRecipe(recipes, readRequestOrGuess(lab, resources), resources)?.info.databases ?? [];
+  const unknownArg = unmatchedArgs.find((arg) => findRole(arg, databases) === undefined);
   if (unknownArg !== undefined) throw createUnknownNodeError({ name: lab, nodes, databases }, unknownArg);
   const view = await labs.inspect(lab, { timeout: rolesTimeoutMs, usage: false });
-  return resolveNodes(view, words, { database: port === undefined ? undefined : findDatabaseIdByPort(view, port) });
+  return resolveNodes(view, args, { database: port === undefined ? undefined : findDatabaseIdByPort(view, port) });
 }

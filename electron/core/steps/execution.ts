@@ -29,15 +29,14 @@ export interface ExecutionContext extends ExecutionDeps {
   readonly signal: AbortSignal;
   /** Called after each change to the record. */
   readonly notifyChange: () => void;
-  /** The engine's ids of the nodes, by short node name, including nodes created by this execution. */
+  /** The engine's id of each node, by node name (e.g. `node-1`). It includes nodes created by this execution. */
   readonly ids: Map<string, string>;
-  /** The full names of the existing networks. */
+  /** The engine's names of the existing networks. */
   readonly networks: Set<string>;
-  /** The short names of the running nodes. */
   readonly running: Set<string>;
   /**
-   * The nodes that one step is starting while the next step is already running, by short name. Each resolves to whether
-   * the node was started.
+   * By node name, the nodes that the previous step is still starting. Each entry resolves to whether its node was
+   * started.
    */
   readonly starting: Map<string, Deferred<boolean>>;
 }

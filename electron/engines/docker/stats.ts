@@ -2,13 +2,13 @@ import { LabError } from '../../../shared/errors.ts';
 import type { DockerApi } from './api.ts';
 
 /**
- * The fields that Quorate reads from dockerode's `ContainerStats`, typed as engines really send them. Times are in
+ * The fields that Quorate reads from dockerode's `ContainerStats`, typed as engines really send them. CPU time is in
  * nanoseconds, memory in bytes.
  */
 interface StatsResponse {
   /**
-   * The time of the sample. If the node is not running, it is in the year 1 (Docker), or all figures are missing
-   * (Podman).
+   * The time of the sample. For a node that is not running, Docker sends a date in the year 1, and Podman omits all
+   * figures.
    */
   readonly read?: string;
   readonly cpu_stats?: { readonly cpu_usage: { readonly total_usage: number } };
@@ -34,10 +34,10 @@ export class ContainerStatsReader {
    * @throws LabError 'node/not-running'
    */
   async read(id: string): Promise<{ readonly cpuPercent: number; readonly memoryMiB: number }> {
-    const previous = this.lastSamples.get(id) ?? toSample(await this.fetchStats(id));
+    const previous = this.lastSamples.get(id) ?? toCpuSample(await this.fetchStats(id));
     if (!this.lastSamples.has(id)) await new Promise((resolve) => setTimeout(resolve, 1000));
     const response = await this.fetchStats(id);
-    const current = toSample(response);
+    const current = toCpuSample(response);
     this.lastSamples.set(id, current);
     const elapsedNanos = (current.at - previous.at) * 1e6;
     const memory = response.memory_stats;
@@ -56,11 +56,11 @@ export class ContainerStatsReader {
   }
 }
 
-function toSample(response: StatsResponse): CpuSample {
-  const at = Date.parse(response.read ?? '');
+function toCpuSample(response: StatsResponse): CpuSample {
+  const atMs = Date.parse(response.read ?? '');
   // False for the year 1, and for NaN if the time is missing.
-  const hasSampleTime = at > 0;
+  const hasSampleTime = atMs > 0;
   if (response.cpu_stats === undefined || !hasSampleTime)
     throw new LabError('node/not-running', 'The node is not running.');
-  return { at, cpuNanos: response.cpu_stats.cpu_usage.total_usage };
+  return { at: atMs, cpuNanos: response.cpu_stats.cpu_usage.total_usage };
 }

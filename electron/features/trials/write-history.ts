@@ -4,8 +4,9 @@ import type { Millis } from '../../../shared/model/observed.ts';
 /** The time between two writes of a client, unless its links or its requests are slow. */
 export const defaultWriteIntervalMs = 200;
 
-/** One write of a test client, numbered `n`. Each write inserts its own row, so that lost writes can be identified. */
+/** One write of a test client. Each write inserts its own row, so that lost writes can be identified. */
 export interface ClientWrite {
+  /** The write's number, which its row contains. */
   readonly n: number;
   readonly sentAt: Millis;
   /** When the result arrived. Null while the write is pending. */
@@ -30,7 +31,6 @@ export class WriteHistory {
   readonly #writes: ClientWrite[] = [];
   #forgottenCount = 0;
 
-  /** @param pace the client's interval between two writes, in milliseconds */
   constructor(public pace: number = defaultWriteIntervalMs) {}
 
   get writes(): readonly ClientWrite[] {
@@ -72,20 +72,20 @@ export class WriteHistory {
 
   /** Adds a write that is being sent. @returns a function that records its result */
   send(n: number, sentAt: Millis): (result: WriteResult, endedAt: Millis, why?: string) => void {
-    const index = this.sentCount;
+    const absoluteIndex = this.sentCount;
     this.#writes.push({ n, sentAt, endedAt: null, result: null, why: null });
     return (result, endedAt, why) => {
-      // `index` counts from the client's first write. The write may have been dropped by `forgetUpTo` in the meantime.
-      if (index >= this.#forgottenCount)
-        this.#writes[index - this.#forgottenCount] = { n, sentAt, endedAt, result, why: why ?? null };
+      // The write may have been dropped by `forgetUpTo` in the meantime.
+      if (absoluteIndex >= this.#forgottenCount)
+        this.#writes[absoluteIndex - this.#forgottenCount] = { n, sentAt, endedAt, result, why: why ?? null };
     };
   }
 
   /**
    * Drops the oldest writes, to bound the memory of a client that runs indefinitely.
-   * @param count the total number of writes to drop, counted from the client's first write
+   * @param totalCount how many writes are to be gone afterwards, including those dropped earlier
    */
-  forgetUpTo(count: number): void {
-    this.#forgottenCount += this.#writes.splice(0, Math.max(0, count - this.#forgottenCount)).length;
+  forgetUpTo(totalCount: number): void {
+    this.#forgottenCount += this.#writes.splice(0, Math.max(0, totalCount - this.#forgottenCount)).length;
   }
 }

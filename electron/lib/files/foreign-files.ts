@@ -3,11 +3,14 @@ import { nodeLimits, type RequestInput } from '../../../shared/model/request.ts'
 import { createValidationError, type ValidationError } from './validation-errors.ts';
 import type { YamlText } from './yaml-text.ts';
 
+/** The `field` of a validation error that is about the whole file. */
+const wholeFile = '';
+
 /** A file that is not a lab file, but that people try to deploy with Quorate, such as a Compose file. */
 export interface ForeignFile {
   /** The error that says what the file is, and which lab is similar. */
   readonly error: ValidationError;
-  /** The most similar lab; null for files that are only a part of a lab. */
+  /** The most similar lab; null for a file that describes only a part of a lab. */
   readonly closestLab: RequestInput | null;
 }
 
@@ -17,33 +20,34 @@ export interface ForeignFile {
  */
 export function recogniseForeignFile(text: string, yaml: YamlText): ForeignFile | null {
   const countEntries = (path: readonly string[]) => {
-    const part = yaml.find(path);
-    return isMap(part) || isSeq(part) ? part.items.length : 0;
+    const collection = yaml.find(path);
+    return isMap(collection) || isSeq(collection) ? collection.items.length : 0;
   };
   const hasTopLevelKey = (key: string) => yaml.find([key]) !== undefined;
-  const describeAtKey = (key: string, fileDescription: string, nodes: number, recipe = guessRecipe(text), note = '') =>
-    describeForeignFile(
-      yaml.getPosition(yaml.map?.items.find((pair) => String(pair.key) === key)?.key),
-      fileDescription,
-      { recipe, nodes },
-      note,
-    );
+  const getKeyPosition = (key: string) =>
+    yaml.getPosition(yaml.map?.items.find((pair) => String(pair.key) === key)?.key);
 
   if (yaml.map === null) return recogniseForeignText(text);
   if (hasTopLevelKey('format') && (hasTopLevelKey('databases') || hasTopLevelKey('bootstrap')))
     return describeRecipeFile(yaml);
   if (hasTopLevelKey('topology'))
-    return describeAtKey('topology', 'a containerlab topology', countEntries(['topology', 'nodes']));
-  if (hasTopLevelKey('services')) return describeAtKey('services', 'a Compose file', countEntries(['services']));
-  if (
+    return describeForeignFile(getKeyPosition('topology'), 'a containerlab topology', {
+      recipe: guessRecipe(text),
+      nodes: countEntries(['topology', 'nodes']),
+    });
+  if (hasTopLevelKey('services'))
+    return describeForeignFile(getKeyPosition('services'), 'a Compose file', {
+      recipe: guessRecipe(text),
+      nodes: countEntries(['services']),
+    });
+  const isMicroCloudPreseed =
     hasTopLevelKey('systems') &&
-    ['initiator', 'lookup_subnet', 'session_passphrase', 'initiator_address'].some(hasTopLevelKey)
-  )
-    return describeAtKey(
-      'systems',
+    ['initiator', 'lookup_subnet', 'session_passphrase', 'initiator_address'].some(hasTopLevelKey);
+  if (isMicroCloudPreseed)
+    return describeForeignFile(
+      getKeyPosition('systems'),
       'a MicroCloud preseed',
-      countEntries(['systems']),
-      'lxd',
+      { recipe: 'lxd', nodes: countEntries(['systems']) },
       'For its networks, deploy `microovn`.',
     );
   return isPreseed(yaml) ? describePreseed(yaml) : null;
@@ -55,14 +59,14 @@ export const isPreseed = (yaml: YamlText): boolean =>
   !['services', 'topology', 'systems', 'recipe'].some((key) => yaml.map?.has(key));
 
 /**
- * This error is only for a preseed that is passed as a lab file: `quorate validate` and the import read preseeds
- * themselves.
+ * Builds the error for a preseed that is passed as a lab file. `quorate validate` and the import do not use it, because
+ * they can read preseeds.
  */
 function describePreseed(yaml: YamlText): ForeignFile {
   const fix =
     'Pass it to a recipe: `quorate deploy lxd --set-file bootstrapPreseed=FILE`, or `joinPreseed=FILE` for the other nodes.';
   return {
-    error: createValidationError(yaml.getPosition(yaml.map), '', 'This is a preseed, not a lab file.', fix),
+    error: createValidationError(yaml.getPosition(yaml.map), wholeFile, 'This is a preseed, not a lab file.', fix),
     closestLab: null,
   };
 }
@@ -70,7 +74,12 @@ function describePreseed(yaml: YamlText): ForeignFile {
 function describeRecipeFile(yaml: YamlText): ForeignFile {
   const fix = 'Use its folder instead. There it must be called `recipe.yaml`, and have a `Dockerfile` beside it.';
   return {
-    error: createValidationError(yaml.getPosition(yaml.map), '', 'This is a part of a recipe, not a lab file.', fix),
+    error: createValidationError(
+      yaml.getPosition(yaml.map),
+      wholeFile,
+      'This is a part of a recipe, not a lab file.',
+      fix,
+    ),
     closestLab: null,
   };
 }
@@ -98,20 +107,20 @@ function recogniseForeignText(text: string): ForeignFile | null {
 }
 
 /**
- * Builds the error that names the kind of file and suggests the most similar lab, with its size within the usual
- * limits.
+ * Builds the error that names the kind of file and suggests the most similar lab. That lab's node count is clamped to
+ * what most recipes allow.
  */
 function describeForeignFile(
-  at: ValidationError['at'] & object,
+  position: ValidationError['at'] & object,
   fileDescription: string,
-  nearest: { recipe: string; nodes: number },
-  note = '',
+  closestLab: { recipe: string; nodes: number },
+  extraAdvice = '',
 ): ForeignFile {
-  const nodes = Math.min(nodeLimits.usual, Math.max(nodeLimits.min, nearest.nodes));
-  const fix = `The most similar lab is \`quorate deploy ${nearest.recipe} --nodes ${nodes}\`.${note === '' ? '' : ` ${note}`}`;
+  const nodes = Math.min(nodeLimits.usual, Math.max(nodeLimits.min, closestLab.nodes));
+  const fix = `The most similar lab is \`quorate deploy ${closestLab.recipe} --nodes ${nodes}\`.${extraAdvice === '' ? '' : ` ${extraAdvice}`}`;
   return {
-    error: createValidationError(at, '', `This is ${fileDescription}, which Quorate does not read.`, fix),
-    closestLab: { ...nearest, nodes },
+    error: createValidationError(position, wholeFile, `This is ${fileDescription}, which Quorate does not read.`, fix),
+    closestLab: { ...closestLab, nodes },
   };
 }
 
@@ -126,5 +135,5 @@ function guessRecipe(text: string): string {
     [/\blxd\b/i, 'lxd'],
     [/\bpostgres/i, 'postgres'],
   ];
-  return recipeByPattern.find(([word]) => word.test(text))?.[1] ?? 'microovn';
+  return recipeByPattern.find(([pattern]) => pattern.test(text))?.[1] ?? 'microovn';
 }

@@ -14,16 +14,16 @@ const clusterSchema = v.object({
 const configSchema = v.object({ config: v.record(v.string(), v.unknown()) });
 
 /**
- * Matches a listener on all addresses, e.g. `:9100`. Any other address belongs to one member and must not be copied.
+ * Matches a listen address for all interfaces, e.g. `:9100`. Any other address belongs to one member and must not be
+ * copied.
  */
 const wildcardAddressPattern = /^(0\.0\.0\.0|\[::\]|)(:\d+)?$/;
 
 /**
  * Returns the step that copies member-specific settings from the existing member `peer` to the new member `node`,
- * because a join leaves these settings empty. There are two kinds: listeners such as `core.metrics_address`, and
- * settings of networks such as `parent`.
- * The new member may reject a setting, e.g. for an interface that only the peer has. Such a setting is skipped, and
- * named in the step's result.
+ * because a join leaves these settings empty. There are two kinds: listen addresses such as `core.metrics_address`, and
+ * settings of networks such as `parent`. The new member may reject a setting, e.g. for an interface that only the peer
+ * has. Such a setting is skipped, and named in the step's result.
  */
 export function memberConfigStep(dialect: LxdDialect, peer: string, node: string): StepOf<'procedure'> {
   /** Sends a GET request to the REST API on a node, and validates the response. */
@@ -56,30 +56,33 @@ export function memberConfigStep(dialect: LxdDialect, peer: string, node: string
         configSchema,
       );
       const nodeObject = await query(operator, node, `${path}?target=${node}`, configSchema);
-      return Object.entries(peerObject.config).flatMap(([key, value]) =>
-        typeof value === 'string' && !nodeObject.config[key] && value !== '' ? { key, value } : [],
-      );
+      return Object.entries(peerObject.config).flatMap(([key, value]) => {
+        const isSetOnPeer = typeof value === 'string' && value !== '';
+        const isSetOnNode = Boolean(nodeObject.config[key]);
+        return isSetOnPeer && !isSetOnNode ? { key, value } : [];
+      });
     };
-    // Each change has a description (`what`), and the arguments (`words`) of the client command that makes it.
     const changes = (await listMissingSettings('/1.0'))
       .filter(({ key, value }) => key.endsWith('_address') && wildcardAddressPattern.test(value))
-      .map(({ key, value }) => ({ what: key, words: ['config', 'set', `${key}=${value}`] }));
+      .map(({ key, value }) => ({ settingName: key, clientArgs: ['config', 'set', `${key}=${value}`] }));
     const networkNames = new Set(
       memberSpecificKeys?.filter(({ entity }) => entity === 'network').map(({ name }) => name),
     );
     for (const name of networkNames)
       for (const { key, value } of await listMissingSettings(`/1.0/networks/${encodeURIComponent(name)}`))
-        changes.push({ what: `${key} of ${name}`, words: ['network', 'set', name, `${key}=${value}`] });
+        changes.push({ settingName: `${key} of ${name}`, clientArgs: ['network', 'set', name, `${key}=${value}`] });
     const results: string[] = [];
-    for (const { what, words } of changes) {
-      const { exitCode, stderr } = await operator.attempt(lxdClientCommand(dialect, node, ...words, '--target', node));
-      results.push(exitCode === 0 ? `Copied ${what}.` : `Left out ${what} (${findCauseLine(stderr)}).`);
+    for (const { settingName, clientArgs } of changes) {
+      const { exitCode, stderr } = await operator.attempt(
+        lxdClientCommand(dialect, node, ...clientArgs, '--target', node),
+      );
+      results.push(exitCode === 0 ? `Copied ${settingName}.` : `Left out ${settingName} (${findCauseLine(stderr)}).`);
     }
     return results.join(' ') || 'There are none.';
   });
 }
 
-/** A reference to the line that {@link readNetworkParents} captures. */
+/** The placeholder for the output of {@link readNetworkParents}, for use in a later command. */
 export const capturedNetworkParents = { captured: 'member-config' } as const;
 
 /**

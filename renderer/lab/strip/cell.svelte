@@ -7,8 +7,8 @@
   import { labWords } from '../words.ts';
 
   /**
-   * One database in the strip above the canvas: a meter of its votes or a glyph for its primary, its name, and a short
-   * status. A click selects the database.
+   * One database in the strip above the canvas: its name, a short status, and either a meter of its votes or a glyph. A
+   * click selects the database.
    */
   interface Props {
     cell: StripCell;
@@ -17,9 +17,12 @@
 
   const lab = getLab();
   const words = labWords.strip;
-  const isChosen = $derived(lab.database === cell.id && lab.nodes.length === 0);
+  const hasSelectedNodes = $derived(lab.nodes.length > 0);
+  const isSelected = $derived(lab.database === cell.id && !hasSelectedNodes);
+  const hasElections = $derived(cell.quorum.votes);
+  const hasLeaderText = $derived(cell.leader !== '');
   /** Whether all nodes respond, but none has a replica of this database. */
-  const isEmpty = $derived(
+  const hasNoReplicas = $derived(
     lab.view?.databases
       .find(({ id }) => id === cell.id)
       ?.replicas.every(({ answers, kind }) => answers && kind === 'none') === true,
@@ -27,39 +30,38 @@
 
   /** The glyph that replaces the meter if the database has no voters, or if they are unknown. */
   const glyphKind = $derived.by(() => {
-    if (isEmpty) return 'none';
+    if (hasNoReplicas) return 'none';
     if (cell.quorum.leaders.length > 0) return 'active';
     return cell.quorum.state === 'unknown' ? 'unknown' : 'standby';
   });
 
-  // `cell.ground` is the cell's background colour, which shows how bad the state is.
   const meterTone = $derived.by(() => {
     if (cell.ground === 'danger') return 'danger';
     return cell.quorum.state === 'unknown' ? 'dimmed' : 'plain';
   });
-  /** The text about the leader or, if `cell.leader` is empty, the reason why there is none. */
+  /** The text about the leader, or else the reason why there is none. */
   const leaderText = $derived.by(() => {
-    if (cell.leader !== '') return cell.leader;
-    if (isEmpty) return words.nobodyHolds;
+    if (hasLeaderText) return cell.leader;
+    if (hasNoReplicas) return words.nobodyHolds;
     if (cell.traits.leaderless === true && cell.quorum.state !== 'unknown') return words.leaderless;
     return cell.quorum.asking ? words.askingFor : words.noResponse;
   });
   /**
-   * Whether the leader is shown instead of the status text (`cell.words`). While there is a quorum, the meter already
-   * shows the status, so the leader is more useful. Screen readers get both texts.
+   * While there is a quorum, the meter already shows the status, so the leader text takes the place of the status text.
+   * Screen readers get both.
    */
-  const showsLeader = $derived(cell.quorum.votes && cell.quorum.state !== 'lost' && cell.leader !== '');
+  const showsLeader = $derived(hasElections && cell.quorum.state !== 'lost' && hasLeaderText);
   const [visibleText, hiddenText] = $derived(showsLeader ? [leaderText, cell.words] : [cell.words, leaderText]);
 </script>
 
 <button
   class="cell {cell.ground}"
   data-database={cell.id}
-  aria-pressed={isChosen}
+  aria-pressed={isSelected}
   title={[`${cell.title} (${cell.traits.label})`, cell.words, leaderText].join('\n')}
-  onclick={() => lab.selectDatabase(isChosen ? null : cell.id)}
+  onclick={() => lab.selectDatabase(isSelected ? null : cell.id)}
 >
-  {#if cell.quorum.votes && cell.quorum.voters > 0}
+  {#if hasElections && cell.quorum.voters > 0}
     <Meter
       voters={cell.quorum.voters}
       answering={cell.quorum.answering}

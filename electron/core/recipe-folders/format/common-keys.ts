@@ -5,7 +5,7 @@ import { integer, lineShape, numberOr, enumShape, settingValue, wordShape } from
 import { generalRoleNames } from '../../../../shared/model/role-words.ts';
 import { variableNameShape } from './settings.ts';
 
-/** Describes {@link namePattern} in messages, after the word "Use". */
+/** Describes {@link namePattern} in error messages. */
 export const nameRule = 'at most 24 lower-case letters, digits and `-`, with a letter first and no `-` last';
 
 /**
@@ -14,10 +14,7 @@ export const nameRule = 'at most 24 lower-case letters, digits and `-`, with a l
  */
 export const namePattern = /^[a-z](?:[a-z0-9-]{0,22}[a-z0-9])?$/;
 
-/**
- * The shape of a name. A shape validates and converts one YAML value. The shapes in this file are shared by several
- * sections of `recipe.yaml`.
- */
+/** The shape of a name. */
 export const nameShape = wordShape('name', namePattern, nameRule);
 /** A title of one line. */
 export const titleShape = lineShape(80);
@@ -33,35 +30,45 @@ export const nodePathShape = wordShape(
 );
 /** A TCP or UDP port number. */
 export const portShape = integer(1, 65535);
-/** The number of nodes in a lab. */
+/** The number of nodes in a lab of a recipe folder. */
 export const nodeCountShape = integer(nodeLimits.min, nodeLimits.usual);
-const userName = wordShape('user name', /^[a-z_][a-z0-9_-]{0,31}$/, 'the name of a user in the image, e.g. `nobody`');
+const userNameShape = wordShape(
+  'user name',
+  /^[a-z_][a-z0-9_-]{0,31}$/,
+  'the name of a user in the image, e.g. `nobody`',
+);
 
 /** Declares the key `user`, whose value is null for root. @param subject what runs as that user, for the help text */
 export const userKey = (subject: string) =>
   optional(
-    transformShape(userName, (one) => (one === 'root' ? null : one)),
+    transformShape(userNameShape, (name) => (name === 'root' ? null : name)),
     null,
     `The user of ${subject}. Default: root.`,
   );
 
-/** A shape that accepts one of these words, or a synonym for the same role, e.g. `primary` for `leader`. */
-export function withRoleWords<const W extends string>(...words: readonly [W, ...W[]]): YamlShape<W> {
-  const resolveSynonym = (word: string) => words.find((one) => one === (generalRoleNames[word] ?? word));
+/**
+ * A shape that accepts one of these role names, or a synonym that it converts to one of them, e.g. `primary` to
+ * `leader`.
+ */
+export function withRoleWords<const W extends string>(...roles: readonly [W, ...W[]]): YamlShape<W> {
+  const resolveSynonym = (word: string) => roles.find((role) => role === (generalRoleNames[word] ?? word));
   const synonyms = Object.keys(generalRoleNames).filter((word) => {
     const resolved = resolveSynonym(word);
     return resolved !== undefined && resolved !== word;
   });
-  return transformShape(enumShape<string>(...words, ...synonyms), (word) => resolveSynonym(word) ?? words[0]);
+  return transformShape(enumShape<string>(...roles, ...synonyms), (word) => resolveSynonym(word) ?? roles[0]);
 }
 
-/** Setting values by name, still as texts. */
+/** The values of settings by name, not yet converted from text. */
 export const settingTextsShape = transformShape(
   mapShape(variableNameShape, settingValue, 'values by name', { max: 30 }),
-  (all) => Object.fromEntries(all),
+  (entries) => Object.fromEntries(entries),
 );
 
-/** The verdict that a test or trouble expects: the number of nodes that the lab can lose, or a special state. */
+/**
+ * The headline that a test or trouble expects: the number of nodes that the lab can lose, `followers` (it can lose a
+ * follower but not the leader), `no-writes`, or `split` (a split brain).
+ */
 export const expectedVerdictShape = numberOr(
   integer(0, nodeLimits.usual - 1),
   enumShape('followers', 'no-writes', 'split'),

@@ -27,10 +27,11 @@ import { createCanaryProber } from './probe.ts';
 import { StatusShell } from './status-shell.ts';
 
 /**
- * The longest time for which a change of roles is withheld while the other nodes are polled again. If one node's new
- * role were combined with the stale responses of the others, a switchover would look like a split brain.
+ * After a change of roles, all nodes are polled again in a *round* before a view is published. Otherwise one node's new
+ * role would meet the stale responses of the others, and a switchover would look like a split brain. This is the
+ * timeout of such a round.
  */
-const roleChangeRoundMs = 300;
+const roundTimeoutMs = 300;
 
 /**
  * Creates the observer of a recipe folder, which runs the recipe's status scripts in each node and turns their output
@@ -45,8 +46,6 @@ export const createStatusObserver = (file: RecipeFile): ((context: ObserveContex
 /**
  * Observes one lab of a recipe folder. Each database on each node has a source, which polls the recipe's status script.
  * A report is the latest result of one source, together with the state of the database's service.
- * `#onResponse` decides when a new view is published, and `current` builds that view from the reports.
- * A node is marked (`isMarked`) once it has run all its setup steps, and has got a marker file.
  */
 class StatusWatch implements ProductWatch {
   readonly #databases;
@@ -54,7 +53,7 @@ class StatusWatch implements ProductWatch {
   readonly #servicePoller: ServicePoller;
   readonly #causeMatcher: CauseMatcher;
   #topologyJson: string | null = null;
-  /** Cancels the timer of the round of polls after a change of roles. Null while there is no such round. */
+  /** Null while there is no round. */
   #cancelRoundTimer: (() => void) | null = null;
 
   constructor(
@@ -64,28 +63,28 @@ class StatusWatch implements ProductWatch {
     this.#databases = file.databases.map((database) => ({
       database,
       sources: lab.openSources((_options, node) => this.#openSource(database, node)),
-      leaderless: new LeaderlessTimer(),
-      lag: new LagDetector(),
+      leaderlessTimer: new LeaderlessTimer(),
+      lagDetector: new LagDetector(),
     }));
     this.#servicePoller = lab.add(new ServicePoller(lab, listRecipeLogs(file)));
     this.#causeMatcher = new CauseMatcher(lab.request.name, file);
     this.#applyProbes = createCanaryProber(file, lab, ({ node, quote }) =>
-      this.#causeMatcher.getAdvice({ ...this.#symptom(getMainDatabase(file), node), error: quote }),
+      this.#causeMatcher.getAdvice({ ...this.#collectSymptom(getMainDatabase(file), node), error: quote }),
     );
   }
 
   /**
-   * False while it is undecided whether a standby lags in a database with manual failover. A plan must know about
-   * lagging standbys, even in a process that has only just begun to observe.
+   * False while it is undecided whether a standby lags in a database with manual failover. Plans wait for this, because
+   * they must know about lagging standbys.
    */
   get settled(): boolean {
     return !this.#databases.some(
-      ({ database, lag }) => database.kind === 'primary' && database.promotedBy === null && lag.hasUndecided,
+      ({ database, lagDetector }) => hasManualFailover(database) && lagDetector.hasUndecided,
     );
   }
 
   get waiting(): boolean {
-    return this.#databases.some(({ lag }) => lag.hasUndecided);
+    return this.#databases.some(({ lagDetector }) => lagDetector.hasUndecided);
   }
 
   /** Polls all sources at once if the nodes or the link faults have changed. */
@@ -93,7 +92,7 @@ class StatusWatch implements ProductWatch {
     const previousTopologyJson = this.#topologyJson;
     this.#topologyJson = JSON.stringify([nodes, this.lab.links.all]);
     if (previousTopologyJson !== null && previousTopologyJson !== this.#topologyJson)
-      for (const source of this.#sources()) source.wake();
+      for (const source of this.#listAllSources()) source.wake();
   }
 
   close(): void {
@@ -102,24 +101,25 @@ class StatusWatch implements ProductWatch {
 
   current(hasPersisted: HasPersisted): Observations {
     const { file, lab } = this;
-    // First build each database's view from its own status lines.
-    const reportedDatabases = this.#databases.map(({ database, sources, leaderless, lag }) => {
+    // First build each database's view from its own reports.
+    const reportedDatabases = this.#databases.map(({ database, sources, leaderlessTimer, lagDetector }) => {
       const reports = sources.nodes.map((node) => this.#buildReport(database, node, sources));
       const reportedView = markMayVote(buildFolderDatabaseView(file, database, reports), reports, hasPersisted);
-      const view = markUnreachableVoters(lag.mark(reportedView), hasPersisted);
-      for (const node of lag.undecided) sources.get(node)?.pollOnceMore();
-      return { database, leaderless, reports, view };
+      const view = markUnreachableVoters(lagDetector.mark(reportedView), hasPersisted);
+      for (const node of lagDetector.undecided) sources.get(node)?.pollOnceMore();
+      return { database, leaderlessTimer, reports, view };
     });
     // Then add the effects of the databases on each other, the results of client probes, and the warnings.
     const observedDatabases = reportedDatabases.map((reportedDatabase) => {
-      const { database, leaderless, reports } = reportedDatabase;
+      const { database, leaderlessTimer, reports } = reportedDatabase;
       const managedView = applyManagerDependencies(reportedDatabase, reportedDatabases);
-      leaderless.record(database.leaderless || getTally(managedView).leaders.length > 0, lab.now());
-      const { since } = leaderless;
-      const { database: view, warnings } = this.#applyProbes(
-        since === null ? managedView : { ...managedView, leaderlessSince: since },
+      const hasOrNeedsNoLeader = database.leaderless || getTally(managedView).leaders.length > 0;
+      leaderlessTimer.record(hasOrNeedsNoLeader, lab.now());
+      const { since: leaderlessSince } = leaderlessTimer;
+      const { database: view, warnings: probeWarnings } = this.#applyProbes(
+        leaderlessSince === null ? managedView : { ...managedView, leaderlessSince: leaderlessSince },
       );
-      const collectSymptom = (node: string) => this.#symptom(database, node);
+      const collectSymptom = (node: string) => this.#collectSymptom(database, node);
       const facts = {
         lab: lab.request.name,
         file,
@@ -128,23 +128,28 @@ class StatusWatch implements ProductWatch {
         causeMatcher: this.#causeMatcher,
         collectSymptom,
       };
-      return { database, view, reports, warnings: [...listFolderDatabaseWarnings(facts, hasPersisted), ...warnings] };
+      return {
+        database,
+        view,
+        reports,
+        warnings: [...listFolderDatabaseWarnings(facts, hasPersisted), ...probeWarnings],
+      };
     });
     const nodeNames = this.#databases[0]?.sources.nodes.map(({ name }) => name) ?? [];
     const listNodeReports = (node: string) =>
       observedDatabases.flatMap(({ reports }) => reports.filter(({ name }) => name === node));
-    // A node without the marker file has not finished its setup. `isMarked` is null in reports that could not tell.
-    const isUnmarked = (node: string) =>
+    // Reports that could not tell whether the setup has finished are skipped.
+    const hasUnfinishedSetup = (node: string) =>
       listNodeReports(node).findLast(({ isMarked }) => isMarked !== null)?.isMarked === false;
-    const unfinished = new Set(shouldFormCluster(lab.request) ? nodeNames.filter(isUnmarked) : []);
+    const unfinishedNodes = new Set(shouldFormCluster(lab.request) ? nodeNames.filter(hasUnfinishedSetup) : []);
     const listServices = (node: string) =>
       observedDatabases.flatMap(({ database, view }) =>
-        view.replicas.some((one) => one.node === node && one.answers && one.kind !== 'none')
+        view.replicas.some((replica) => replica.node === node && replica.answers && replica.kind !== 'none')
           ? [database.service ?? database.id]
           : [],
       );
-    // With an `upgrade`, all databases share one version. Without one they may be different products, so report only
-    // the main database's version.
+    // If the recipe defines an upgrade, all its databases belong to one product. Otherwise they may be different
+    // products, so report only the main database's version.
     const databasesWithVersion = observedDatabases.filter(
       ({ database }) => file.upgrade !== null || database === getMainDatabase(file),
     );
@@ -161,9 +166,9 @@ class StatusWatch implements ProductWatch {
       versions: new Map(nodeNames.map((node) => [node, getVersions(node)])),
       answers: new Map(nodeNames.map((node) => [node, combineResponses(listNodeReports(node))])),
       otherMembers: observedDatabases.flatMap(({ view }) => listUnlistedMembers(view)),
-      unfinished,
+      unfinished: unfinishedNodes,
       warnings: [
-        ...listUnfinishedNodeWarnings(lab.request.name, unfinished),
+        ...listUnfinishedNodeWarnings(lab.request.name, unfinishedNodes),
         ...observedDatabases.flatMap(({ warnings }) => warnings),
       ],
     };
@@ -174,7 +179,7 @@ class StatusWatch implements ProductWatch {
     const { name } = node;
     const source = sources.get(name);
     const isRunning = node.state === 'running';
-    const servicePoll = this.#servicePoller.getLatest(name);
+    const serviceReport = this.#servicePoller.getLatest(name);
     const { service } = database;
     return {
       ...node,
@@ -187,10 +192,10 @@ class StatusWatch implements ProductWatch {
       logQuote: findRelevantLogLine({
         node: name,
         service,
-        serviceReport: servicePoll,
+        serviceReport: serviceReport,
         lastHealthyAt: source?.lastHealthyAt ?? null,
       }),
-      isCrashing: servicePoll?.services.get(service ?? '')?.isCrashing === true,
+      isCrashing: serviceReport?.services.get(service ?? '')?.isCrashing === true,
       isMarked: source?.isMarked ?? null,
       hasWorked: source?.hasWorked === true && source.isMarked !== false,
     };
@@ -201,12 +206,17 @@ class StatusWatch implements ProductWatch {
    * responded.
    */
   #markRefusal(failure: StatusFailure | null): StatusFailure | null {
-    const isKnown = this.#causeMatcher.findCause(failure?.error ?? '') !== undefined;
-    return failure !== null && failure.hasTimedOut !== true && isKnown ? { ...failure, isRefusal: true } : failure;
+    const hasKnownCause = this.#causeMatcher.findCause(failure?.error ?? '') !== undefined;
+    return failure !== null && failure.hasTimedOut !== true && hasKnownCause
+      ? { ...failure, isRefusal: true }
+      : failure;
   }
 
-  /** Collects the evidence for diagnosing a problem of a database on a node. This starts polling the node's logs. */
-  #symptom({ id, service }: FileDatabase, node: string): NodeSymptom {
+  /**
+   * Collects the evidence for diagnosing a problem of a database on a node. This starts polling the node's services and
+   * logs.
+   */
+  #collectSymptom({ id, service }: FileDatabase, node: string): NodeSymptom {
     const source = this.#databases.find(({ database }) => database.id === id)?.sources.get(node);
     return {
       node,
@@ -216,7 +226,7 @@ class StatusWatch implements ProductWatch {
     };
   }
 
-  #sources(): readonly StatusSource[] {
+  #listAllSources(): readonly StatusSource[] {
     return this.#databases.flatMap(({ sources }) => sources.all);
   }
 
@@ -239,48 +249,52 @@ class StatusWatch implements ProductWatch {
    * Handles the response of a source, and decides when to publish a new view.
    * - A change of roles starts a round, in which all other sources are polled again.
    * - During a round, nothing is published until all sources have responded, or the round times out.
-   * - Outside a round, changed details are published at once, and an unchanged response is only confirmed.
+   * - Outside a round, changed details are published at once.
    * @param change what the response has changed; null for nothing
    */
   #onResponse(source: StatusSource, change: 'roles' | 'details' | null): void {
-    const publish = () => {
+    const endRoundAndPublish = () => {
       this.#cancelRoundTimer?.();
       this.#cancelRoundTimer = null;
       this.lab.reportChange();
     };
-    if (change === 'roles' && this.#cancelRoundTimer === null) {
-      this.#cancelRoundTimer = nodeTimers.after(roleChangeRoundMs, publish);
-      for (const other of this.#sources()) if (other !== source) other.wake();
+    const isInRound = () => this.#cancelRoundTimer !== null;
+    if (change === 'roles' && !isInRound()) {
+      this.#cancelRoundTimer = nodeTimers.after(roundTimeoutMs, endRoundAndPublish);
+      for (const other of this.#listAllSources()) if (other !== source) other.wake();
     }
-    if (this.#cancelRoundTimer !== null) {
-      if (!this.#sources().some(({ isBusy }) => isBusy)) publish();
+    if (isInRound()) {
+      const haveAllResponded = !this.#listAllSources().some(({ isBusy }) => isBusy);
+      if (haveAllResponded) endRoundAndPublish();
     } else if (change === null) this.lab.reportUnchanged();
-    else publish();
+    else endRoundAndPublish();
   }
 }
 
 /** Lists the nodes that may be members although the list of voters does not name them. */
 function listUnlistedMembers({ replicas, traits }: DatabaseView): readonly string[] {
-  // There are three cases:
-  // - The node is still joining.
-  // - The database needs no leader, and its list may name only its current members.
-  // - The node is unresponsive, and may be a listed server that could not be matched to any node.
+  // A listed server is unmatched if it could not be assigned to a node of the lab.
   const hasUnmatchedServer = replicas.some(({ servers }) => servers.some(({ node }) => node === null));
   return replicas
-    .filter(
-      ({ kind, answers }) =>
-        kind === 'joining' || (kind !== 'none' && traits.leaderless) || (hasUnmatchedServer && !answers),
-    )
+    .filter(({ kind, answers }) => {
+      // In a leaderless database, the list may name only the servers that take part right now.
+      const mayBeOmitted = kind !== 'none' && traits.leaderless;
+      const mayBeUnmatchedServer = hasUnmatchedServer && !answers;
+      return kind === 'joining' || mayBeOmitted || mayBeUnmatchedServer;
+    })
     .map(({ node }) => node);
 }
 
+const hasManualFailover = ({ kind, promotedBy: failoverManager }: FileDatabase): boolean =>
+  kind === 'primary' && failoverManager === null;
+
 /** Combines the reports of one node: it counts as responding if any of its status scripts does. */
 function combineResponses(reports: readonly NodeStatusReport[]) {
-  const times = reports.flatMap(({ lastAnswerAt }) => lastAnswerAt ?? []);
-  const answers = reports.some((one) => one.answers);
+  const responseTimes = reports.flatMap(({ lastAnswerAt }) => lastAnswerAt ?? []);
+  const answers = reports.some((report) => report.answers);
   return toObserved('status script', {
     answers,
     asking: !answers && reports.some(({ asking }) => asking),
-    lastAnswerAt: times.length === 0 ? null : Math.max(...times),
+    lastAnswerAt: responseTimes.length === 0 ? null : Math.max(...responseTimes),
   });
 }

@@ -13,11 +13,17 @@ import type { StatusFailure } from './query-status.ts';
 import type { NodeStatusReport } from './database-view.ts';
 import { findRelevantLogLine, type CauseMatcher, type NodeSymptom } from './diagnose.ts';
 
-/**
- * How long a problem must persist before it causes a warning. Short ones are normal: nodes are polled at different
- * times (`role`), a supervisor restarts a server (`server`), and a follower reconnects (`connection`).
- */
-export const warningDelaysMs = { role: 1200, server: 2000, connection: 6000 } as const;
+/** How long a problem must persist before it causes a warning, because brief ones are normal. */
+export const warningDelaysMs = {
+  /** Roles can seem to conflict, because nodes are polled at different times. */
+  role: 1200,
+  /** A supervisor may be restarting the server. */
+  server: 2000,
+  /** A follower may be reconnecting. */
+  connection: 6000,
+} as const;
+
+const noDelayMs = 0;
 
 /** The observations from which the warnings about one database are derived. */
 export interface DatabaseWarningFacts {
@@ -38,10 +44,9 @@ type WarningDraft = Pick<Warning, 'code' | 'message' | 'peers'> & Advice;
 
 /**
  * Returns the warning about the database server on one node of a recipe folder's lab, or none if it has no problem.
- * Membership problems are diagnosed first. Without one, a responding server is checked for replication problems, and
- * any other server for why it is down.
- * @param report the node's last status. Its `isMarked` says whether the node has finished its setup; null if unknown
- * @param hasPersisted whether the problem with a key has existed for a number of milliseconds
+ * Membership problems are diagnosed first. If there is none, a responding server is checked for replication problems,
+ * and any other server for why it is down.
+ * @param hasPersisted whether the problem with a given key has lasted for a given number of milliseconds
  */
 export function listServerWarnings(
   facts: DatabaseWarningFacts,
@@ -62,8 +67,8 @@ export function listServerWarnings(
       ? diagnoseReplication(facts, report, replica, hasPersisted)
       : diagnoseUnresponsive(facts, report, replica));
   if (draft === null) return [];
-  // While a node is still being set up, most problems are expected to go away, so their warnings are flagged as
-  // `unfinished`.
+  // While a node is still being set up, most problems go away. Their warnings are flagged as `unfinished`, which hides
+  // them while the cluster forms.
   const isStillBeingSetUp = !report.hasWorked && report.isMarked !== true;
   const mayBeTransient = isStillBeingSetUp && draft.code !== 'status/failed' && draft.code !== 'replica/crashing';
   return [{ ...draft, node, ...(mayBeTransient ? { unfinished: true } : {}) }];
@@ -79,26 +84,30 @@ function diagnoseMembership(
   replica: Replica,
   hasPersisted: HasPersisted,
 ): WarningDraft | null {
-  const { lab, file, view, causeMatcher } = facts;
+  const { lab, file: recipe, view: database, causeMatcher } = facts;
   const { node } = replica;
   const manualAdvice = { fix: 'Save what you need from it. Then erase its data, and let it join again.' };
   const replaceAdvice = causeMatcher.findRepairAdvice(memberActions.remove.id, node) ?? manualAdvice;
   if (replica.foreign === true) {
-    const { code, message, ...advice } = foreignWarning(lab, view, replica);
-    // The node belongs to another cluster. Without `join` commands in the recipe, the user has to repair it by hand.
-    return { code, message, ...(file.join.length === 0 ? manualAdvice : advice) };
+    const { code, message, ...advice } = foreignWarning(lab, database, replica);
+    const canRecipeJoinNodes = recipe.join.length > 0;
+    return { code, message, ...(canRecipeJoinNodes ? advice : manualAdvice) };
   }
   // A node whose setup is known to be unfinished may not have joined yet, so it does not count as removed.
-  if (isMarked !== false && isRemoved(view, replica) && hasPersisted(`removed ${node}`, warningDelaysMs.server))
-    return { code: 'node/removed', message: `${view.short} no longer counts ${node} as a member.`, ...replaceAdvice };
+  if (isMarked !== false && isRemoved(database, replica) && hasPersisted(`removed ${node}`, warningDelaysMs.server))
+    return {
+      code: 'node/removed',
+      message: `${database.short} no longer counts ${node} as a member.`,
+      ...replaceAdvice,
+    };
   const hasLostReplica = isMarked === true && replica.kind === 'none';
   if (!hasLostReplica) return null;
-  // This comes before the delay is checked, because `collectSymptom` starts polling the node's logs.
+  // Call `collectSymptom` even before the warning is due, because it starts polling the node's logs.
   const knownAdvice = causeMatcher.findKnownAdvice(facts.collectSymptom(node));
   if (!hasPersisted(`none ${node}`, warningDelaysMs.server)) return null;
   return {
     code: 'replica/lost',
-    message: `${view.short} is no longer set up on ${node}.`,
+    message: `${database.short} is no longer set up on ${node}.`,
     ...(knownAdvice ?? replaceAdvice),
   };
 }
@@ -109,23 +118,23 @@ function diagnoseUnresponsive(
   { name: node, failure, isCrashing }: NodeStatusReport,
   replica: Replica,
 ): WarningDraft | null {
-  const { lab, file, view, causeMatcher } = facts;
+  const { lab, file: recipe, view: database, causeMatcher } = facts;
   const symptom = facts.collectSymptom(node);
   if (isCrashing)
     return {
       code: 'replica/crashing',
-      message: `${view.short} keeps crashing on ${node}.`,
+      message: `${database.short} keeps crashing on ${node}.`,
       ...causeMatcher.getAdvice(symptom),
     };
   if (failure !== null) return diagnoseScriptFailure(facts, symptom, failure);
   if (replica.kind !== 'stopped') return null;
-  const message = `${view.short} is stopped on ${node}.`;
+  const message = `${database.short} is stopped on ${node}.`;
   // If the service is running, it is already trying to start the server, so look for a known cause of its failure.
   const servicePid = symptom.serviceReport?.services.get(symptom.service ?? '')?.pid ?? null;
   const isServiceRunning = servicePid !== null;
   const knownAdvice = isServiceRunning ? causeMatcher.findKnownAdvice(symptom) : null;
   const quote = findRelevantLogLine(symptom);
-  const startAdvice = file.services.length === 0 ? {} : advise(lab, 'Start it', startRemedy(file, node));
+  const startAdvice = recipe.services.length === 0 ? {} : advise(lab, 'Start it', startRemedy(recipe, node));
   return {
     code: 'replica/stopped',
     message,
@@ -134,11 +143,11 @@ function diagnoseUnresponsive(
 }
 
 /**
- * Diagnoses a failing status script: the server refuses the query, the error has a known cause, or else the advice is
- * to restart the server or to run the script by hand.
+ * Diagnoses a failing status script. Either the server refuses the query, or the error has a known cause. Failing both,
+ * the advice is to run the script by hand, and to restart the server if it may hang.
  */
 function diagnoseScriptFailure(
-  { lab, file, view, causeMatcher }: DatabaseWarningFacts,
+  { lab, file: recipe, view: database, causeMatcher }: DatabaseWarningFacts,
   symptom: NodeSymptom,
   failure: StatusFailure,
 ): WarningDraft {
@@ -146,18 +155,20 @@ function diagnoseScriptFailure(
   const error = failure.error === '' ? null : { node, text: failure.error };
   const knownAdvice = causeMatcher.findKnownAdvice({ ...symptom, error });
   if (failure.isRefusal === true)
-    return { code: 'status/refused', message: `${view.short} on ${node} refuses to report its state.`, ...knownAdvice };
+    return {
+      code: 'status/refused',
+      message: `${database.short} on ${node} refuses to report its state.`,
+      ...knownAdvice,
+    };
   // If the script fails on all nodes, the script itself is the likelier cause.
-  const worksElsewhere = view.replicas.some(({ answers }) => answers);
-  const why =
-    worksElsewhere && failure.hasExited === true && error !== null
-      ? error.text.replace(/\.$/, '')
-      : `its status script ${failure.problem}`;
-  const message = `The state of ${view.short} on ${node} is unknown: ${why}.`;
+  const scriptWorksElsewhere = database.replicas.some(({ answers }) => answers);
+  const isErrorFromServer = scriptWorksElsewhere && failure.hasExited === true && error !== null;
+  const reason = isErrorFromServer ? error.text.replace(/\.$/, '') : `its status script ${failure.problem}`;
+  const message = `The state of ${database.short} on ${node} is unknown: ${reason}.`;
   if (knownAdvice !== null) return { code: 'status/failed', message, ...knownAdvice };
-  const runStatusScript = { do: 'type', node, command: `node-status ${view.id}` } as const;
-  const mayHang = file.services.length > 0 && (failure.hasTimedOut === true || worksElsewhere);
-  const restartRemedy = startRemedy(file, node);
+  const runStatusScript = { do: 'type', node, command: `node-status ${database.id}` } as const;
+  const mayHang = recipe.services.length > 0 && (failure.hasTimedOut === true || scriptWorksElsewhere);
+  const restartRemedy = startRemedy(recipe, node);
   const quote = error ?? findRelevantLogLine(symptom);
   return {
     code: 'status/failed',
@@ -170,72 +181,68 @@ function diagnoseScriptFailure(
   };
 }
 
-/**
- * The remedy that starts a server: the recipe's action with `repairs: server`, or else the built-in start of all
- * services.
- */
+/** The remedy that starts a server: the recipe's action for that, or else the built-in start of all services. */
 const startRemedy = ({ actions }: RecipeFile, node: string) =>
   actionRemedy(actions.find(({ repairs }) => repairs === 'server')?.id ?? startServicesId, node);
 
 /**
  * Diagnoses a server that responds but does not take part in replication or voting as it should. In order, the server
- * may be: a learner without a vote, lagging or unreachable, outside the group, or out of sync with its primary.
+ * may be: a learner without a vote, lagging or unreachable, outside the cluster, or out of sync with its primary.
  */
 function diagnoseReplication(
   facts: DatabaseWarningFacts,
-  { report, isMarked }: NodeStatusReport,
+  { report: statusLine, isMarked }: NodeStatusReport,
   replica: Replica,
   hasPersisted: HasPersisted,
 ): WarningDraft | null {
-  const { view, causeMatcher } = facts;
+  const { view: database, causeMatcher } = facts;
   const { node } = replica;
-  const { state, leader } = getQuorum(view);
+  const { state: quorumState, leader } = getQuorum(database);
   const warnIfPersistent = (code: WarningDraft['code'], message: string, delayMs: number): WarningDraft | null => {
     const symptom = facts.collectSymptom(node);
     if (!hasPersisted(`${code} ${node}`, delayMs)) return null;
-    // If the status line has a `warning`, that becomes a warning of its own, which already carries the advice.
-    return { code, message, peers: [], ...(report?.warning === undefined ? causeMatcher.getAdvice(symptom) : {}) };
+    // A `warning` in the status line is reported separately, and already carries the advice.
+    const advice = statusLine?.warning === undefined ? causeMatcher.getAdvice(symptom) : {};
+    // With an empty `peers`, the warning is hidden while this node's link to any leader is cut.
+    return { code, message, peers: [], ...advice };
   };
-  if (hasVotes(view) && report?.role === 'learner')
+  if (hasVotes(database) && statusLine?.role === 'learner')
     return hasPersisted(`learner ${node}`, warningDelaysMs.server)
       ? {
           code: 'replica/learner',
-          message: `${node} is a ${replica.role} of ${view.short}: it copies the data, but has no vote.`,
+          message: `${node} is a ${replica.role} of ${database.short}: it copies the data, but has no vote.`,
         }
       : null;
   const { impaired } = replica;
   if (impaired?.cause === 'behind' || impaired?.cause === 'unreachable') {
-    const effect = hasVotes(view) ? 'Its vote does not count.' : 'A failover to it would lose writes.';
-    // No further delay, because these impairments are only set once they have persisted.
-    return warnIfPersistent(`replica/${impaired.cause}`, `${impaired.message}. ${effect}`, 0);
+    const effect = hasVotes(database) ? 'Its vote does not count.' : 'A failover to it would lose writes.';
+    // These impairments are only set once they have persisted.
+    return warnIfPersistent(`replica/${impaired.cause}`, `${impaired.message}. ${effect}`, noDelayMs);
   }
-  // Without a leader nobody can follow one, and that has its own warning.
-  if (state !== 'quorum' || replica.cut === true) return null;
-  if (isMarked === true && (report?.role === 'candidate' || report?.role === 'joining')) {
-    // Warn at once in a leaderless group: it forgets an absent member, so nothing else shows that the node is missing.
-    const delayMs = view.traits.leaderless === true ? 0 : warningDelaysMs.connection;
-    const groupProblem =
-      leader === null ? `is outside the group of ${view.short}` : `does not follow ${leader} in ${view.short}`;
+  // A lost quorum and a cut node each have their own warning.
+  if (quorumState !== 'quorum' || replica.cut === true) return null;
+  if (isMarked === true && (statusLine?.role === 'candidate' || statusLine?.role === 'joining')) {
+    // Warn at once in a leaderless database: it forgets an absent member, so nothing else shows that the node is
+    // missing.
+    const delayMs = database.traits.leaderless === true ? noDelayMs : warningDelaysMs.connection;
+    const membershipProblem =
+      leader === null ? `is outside the group of ${database.short}` : `does not follow ${leader} in ${database.short}`;
     return warnIfPersistent(
       'replica/outside',
-      `${node} ${groupProblem}: it is ${replica.status ?? replica.role}.`,
+      `${node} ${membershipProblem}: it is ${replica.status ?? replica.role}.`,
       delayMs,
     );
   }
-  const replication = getReplicationStatus(replica, view);
+  const replication = getReplicationStatus(replica, database);
   if (replication?.state !== 'outOfSync') return null;
-  const message = `The ${getRolePhrases(view).backup} on ${node} does not replicate: ${replication.why}.`;
+  const message = `The ${getRolePhrases(database).backup} on ${node} does not replicate: ${replication.why}.`;
   return warnIfPersistent('replica/not-in-sync', message, warningDelaysMs.connection);
 }
 
 /** Whether the node has a replica that the leader does not list as a member. */
-function isRemoved(view: DatabaseView, { node, kind }: Replica): boolean {
-  const servers = findReplica(view, getQuorum(view).leader ?? '')?.servers ?? [];
-  // A listed server that cannot be matched to a node (`server.node` is null) might be this node.
-  return (
-    kind !== 'none' &&
-    kind !== 'joining' &&
-    servers.length > 0 &&
-    servers.every((server) => server.node !== node && server.node !== null)
-  );
+function isRemoved(database: DatabaseView, { node, kind }: Replica): boolean {
+  const listedServers = findReplica(database, getQuorum(database).leader ?? '')?.servers ?? [];
+  // A listed server that cannot be matched to a node might be this node.
+  const mayBeListed = listedServers.some((server) => server.node === node || server.node === null);
+  return kind !== 'none' && kind !== 'joining' && listedServers.length > 0 && !mayBeListed;
 }

@@ -26,23 +26,26 @@ export async function readDisks(
   const lines = await Promise.all(nodes.map((node) => operator.run(on(node, 'sh', '-c', script))));
   const disks = new Map<string, SharedDisk>();
   for (const [index, node] of nodes.entries()) {
-    const [blocks, blockSize, id = ''] = lines[index]?.split(' ') ?? [];
-    disks.set(id, { nodes: [...(disks.get(id)?.nodes ?? []), node], freeBytes: Number(blocks) * Number(blockSize) });
+    const [freeBlocks, blockSize, diskId = ''] = lines[index]?.split(' ') ?? [];
+    disks.set(diskId, {
+      nodes: [...(disks.get(diskId)?.nodes ?? []), node],
+      freeBytes: Number(freeBlocks) * Number(blockSize),
+    });
   }
   return [...disks.values()];
 }
 
 /**
- * Checks that there is enough disk space to load the file `name`.
+ * Checks that there is enough disk space to load a file.
  * @throws LabError 'input/invalid' unless each node can write `bytesPerNode` more
  */
-export function refuseFullDisk(name: string, bytesPerNode: number, disks: readonly SharedDisk[]): void {
+export function refuseFullDisk(fileName: string, bytesPerNode: number, disks: readonly SharedDisk[]): void {
   for (const { nodes, freeBytes } of disks) {
-    const needed = bytesPerNode * nodes.length + reserveBytes;
-    if (needed <= freeBytes) continue;
+    const neededBytes = bytesPerNode * nodes.length + reserveBytes;
+    if (neededBytes <= freeBytes) continue;
     throw new LabError(
       'input/invalid',
-      `Loading ${name} needs about ${formatDiskSize(needed)} on the disk of ${formatList(nodes)}, which has ${formatDiskSize(freeBytes)} free. Nothing was changed.`,
+      `Loading ${fileName} needs about ${formatDiskSize(neededBytes)} on the disk of ${formatList(nodes)}, which has ${formatDiskSize(freeBytes)} free. Nothing was changed.`,
       { field: 'file', fix: 'Free some disk space on the engine, or load less.' },
     );
   }

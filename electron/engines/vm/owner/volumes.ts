@@ -4,9 +4,10 @@ import { readMachineJson, writeMachineJson } from './json-file.ts';
 import type { DockerListEntry } from './list-entry.ts';
 import { OwnerApiError } from './api-error.ts';
 
-const folder = 'volumes';
-const getFolder = (name: string) => `${folder}/${encodeURIComponent(name)}`;
-const diskOf = (name: string) => `${getFolder(name)}/disk`;
+const volumesFolder = 'volumes';
+const getVolumeFolder = (name: string) => `${volumesFolder}/${encodeURIComponent(name)}`;
+/** Returns the folder that holds the disk of a volume. */
+export const volumeDisk = (name: string) => `${getVolumeFolder(name)}/disk`;
 
 interface StoredVolume {
   readonly version: 1;
@@ -21,13 +22,13 @@ interface StoredVolume {
 export class MachineVolumes {
   readonly #volumes = new Map<string, StoredVolume>();
 
-  /** @param usersOf lists the names of the nodes that have a volume */
+  /** @param listNodesUsing returns the names of the nodes that use a volume */
   constructor(private readonly usersOf: (volume: string) => readonly string[]) {}
 
   async open(): Promise<void> {
-    await mkdir(folder, { recursive: true });
-    for (const name of await readdir(folder)) {
-      const stored = await readMachineJson<StoredVolume>(`${folder}/${name}/volume.json`);
+    await mkdir(volumesFolder, { recursive: true });
+    for (const name of await readdir(volumesFolder)) {
+      const stored = await readMachineJson<StoredVolume>(`${volumesFolder}/${name}/volume.json`);
       if (stored !== null) this.#volumes.set(stored.name, stored);
     }
   }
@@ -40,8 +41,8 @@ export class MachineVolumes {
     const stored: StoredVolume = { version: 1, name: body.Name, labels: body.Labels ?? {} };
     if (!this.#volumes.has(stored.name)) {
       this.#volumes.set(stored.name, stored);
-      await mkdir(getFolder(stored.name), { recursive: true });
-      await writeMachineJson(`${getFolder(stored.name)}/volume.json`, stored);
+      await mkdir(getVolumeFolder(stored.name), { recursive: true });
+      await writeMachineJson(`${getVolumeFolder(stored.name)}/volume.json`, stored);
     }
     return this.get(stored.name);
   }
@@ -59,27 +60,27 @@ export class MachineVolumes {
   async remove(name: string): Promise<void> {
     // Throws if there is no such volume.
     this.get(name);
-    const users = this.usersOf(name);
-    if (users.length > 0) throw new OwnerApiError(409, `volume is in use - [${users.join(', ')}]`);
+    const nodeNames = this.usersOf(name);
+    if (nodeNames.length > 0) throw new OwnerApiError(409, `volume is in use - [${nodeNames.join(', ')}]`);
     this.#volumes.delete(name);
-    await rm(getFolder(name), { recursive: true, force: true });
+    await rm(getVolumeFolder(name), { recursive: true, force: true });
   }
 
   /**
-   * Returns the folder of a volume's disk, and creates the disk if the volume has none.
-   * @param from an empty disk image, or the folder of a saved disk
+   * Returns the folder of a volume's disk. If the volume has no disk yet, creates it from `source`: an empty disk
+   * image, or the folder of a saved disk.
    */
-  async ensureDisk(name: string, from: { readonly empty: string } | { readonly saved: string }): Promise<string> {
+  async ensureDisk(name: string, source: { readonly empty: string } | { readonly saved: string }): Promise<string> {
     if (!this.#volumes.has(name)) await this.create({ Name: name });
-    const disk = diskOf(name);
-    const exists = await access(disk).then(
+    const diskFolder = volumeDisk(name);
+    const exists = await access(diskFolder).then(
       () => true,
       () => false,
     );
     if (!exists)
-      await ('saved' in from ? createDiskFromSaved(from.saved, disk) : createDiskFromImage(from.empty, disk));
-    return disk;
+      await ('saved' in source
+        ? createDiskFromSaved(source.saved, diskFolder)
+        : createDiskFromImage(source.empty, diskFolder));
+    return diskFolder;
   }
 }
-
-export { diskOf as volumeDisk };

@@ -5,11 +5,15 @@ import type { EthernetSwitch } from './switch.ts';
 /** How much is queued for a slow reader. Further frames are dropped and counted, so that the machines never wait. */
 const maxQueuedBytes = 4 * 2 ** 20;
 
+const stdoutChannel = 1;
+const stderrChannel = 2;
+
 let clockOffsetMs = 0;
 
 /**
- * Returns the wall-clock time in microseconds. It combines two clocks: `Date.now()` is too coarse to tell a request
- * from its reply, and `performance.now()` stops while the computer sleeps.
+ * Returns the wall-clock time in microseconds. `Date.now()` is too coarse to tell a request from its reply, so this
+ * uses `performance.now()` plus an offset. That clock stops while the computer sleeps, so the offset is corrected when
+ * the two drift apart.
  */
 function nowMicros(): number {
   const monotonicMs = performance.now();
@@ -20,32 +24,31 @@ function nowMicros(): number {
 }
 
 /**
- * Captures the frames from and to a virtual machine until the stream is closed. The output has two channels, as Docker
- * multiplexes stdout and stderr: pcap data on channel 1, and the count of dropped frames on channel 2. Each chunk has
- * an 8-byte header with its channel and length. While the reader is behind, frames are dropped, and the count is sent
- * once it has caught up.
+ * Captures the frames from and to a virtual machine until the stream is closed. The output imitates how Docker
+ * multiplexes stdout and stderr: each chunk has an 8-byte header with its channel and length. Stdout carries pcap data,
+ * and stderr the count of dropped frames. That count is sent at the start, and whenever a slow reader has caught up.
  */
-export function captureSwitchFrames(network: Pick<EthernetSwitch, 'tap'>, node: string, stream: Writable): void {
-  const write = (channel: 1 | 2, bytes: Buffer) => {
+export function captureSwitchFrames(ethernetSwitch: Pick<EthernetSwitch, 'tap'>, node: string, stream: Writable): void {
+  const writeChunk = (channel: typeof stdoutChannel | typeof stderrChannel, bytes: Buffer) => {
     const header = Buffer.from([channel, 0, 0, 0, 0, 0, 0, 0]);
     header.writeUInt32BE(bytes.length, 4);
     stream.write(Buffer.concat([header, bytes]));
   };
   let droppedCount = 0;
-  const reportDropped = () => write(2, Buffer.from(`${droppedCount} packets dropped by switch\n`));
-  let isBehind = false;
-  const untap = network.tap(node, (bytes) => {
+  const reportDropped = () => writeChunk(stderrChannel, Buffer.from(`${droppedCount} packets dropped by switch\n`));
+  let isWaitingForDrain = false;
+  const removeTap = ethernetSwitch.tap(node, (bytes) => {
     if (stream.writableLength < maxQueuedBytes)
-      return write(1, buildPcapRecords([{ micros: nowMicros(), length: bytes.length, bytes }]));
+      return writeChunk(stdoutChannel, buildPcapRecords([{ micros: nowMicros(), length: bytes.length, bytes }]));
     droppedCount++;
-    if (isBehind) return;
-    isBehind = true;
+    if (isWaitingForDrain) return;
+    isWaitingForDrain = true;
     stream.once('drain', () => {
-      isBehind = false;
+      isWaitingForDrain = false;
       reportDropped();
     });
   });
-  stream.once('close', untap);
+  stream.once('close', removeTap);
   reportDropped();
-  write(1, buildPcapHeader());
+  writeChunk(stdoutChannel, buildPcapHeader());
 }

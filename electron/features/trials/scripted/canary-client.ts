@@ -9,20 +9,14 @@ import { createSeriesName } from '../../../core/recipes/series.ts';
 import { getLastOutputLines } from './last-lines.ts';
 import { listWorkingNodes } from '../../../../shared/verdict/working.ts';
 
-/**
- * The timeout for one script of the test client. A drill allows less, but here a slow write must not look like a
- * refused one.
- */
+/** The timeout for one script. It is longer than in a drill, so that a slow write does not look like a refused one. */
 const scriptTimeoutMs = 10_000;
 
 /** The delay between two attempts at a script that has failed. */
 const retryDelayMs = 500;
 
-/**
- * Roughly the duration of a few writes. For each unit by which `slowdown` exceeds 1, the failover time grows by this
- * much.
- */
-const slowdownGraceMs = 3000;
+/** Roughly the duration of a few writes at normal speed. */
+const fewWritesMs = 3000;
 
 type ScriptName = 'prepare' | 'write' | 'has' | 'list' | 'remove' | 'probe' | 'probeFollower' | 'works';
 
@@ -41,18 +35,18 @@ export function formatScriptOutput(
 
 /**
  * The test client of a recipe test. It runs the recipe's `canary` scripts (`write`, `has`, `list` and so on) in the
- * nodes of one lab, and writes its own series of numbered rows. `drill` is the name of that series.
+ * nodes of one lab, and writes its own series of numbered rows.
  */
 export class CanaryClient {
   /**
-   * The numbers of the acknowledged writes that have reached all replicas. They must survive every loss that the
-   * headline allows.
+   * The numbers of the acknowledged writes that have reached all replicas. They must survive every loss of nodes that
+   * the headline allows.
    */
   readonly rows = new Set<number>();
   readonly canary: ClientScripts;
   /** The output of the last script that failed. */
   lastFailure: readonly string[] = [];
-  /** The factor by which a trouble slows clients down, see `Trouble.slowdown`. */
+  /** The factor by which the staged trouble slows writes down. */
   slowdown = 1;
   #lastWriteNumber = 0;
 
@@ -69,7 +63,9 @@ export class CanaryClient {
 
   /** The time within which writes must work again after a fault. */
   get failoverMs(): number {
-    return (this.canary.failover * 1000 + (this.slowdown - 1) * slowdownGraceMs) * this.lab.timeoutFactor;
+    const { failover: failoverSeconds } = this.canary;
+    const extraMsForSlowWrites = (this.slowdown - 1) * fewWritesMs;
+    return (failoverSeconds * 1000 + extraMsForSlowWrites) * this.lab.timeoutFactor;
   }
 
   /** The timeout for anything that needs no failover, e.g. for a write to reach a replica. */
@@ -91,15 +87,19 @@ export class CanaryClient {
    * stopped, the result is a failure.
    */
   async run(name: ScriptName, node: string, values: ScriptVariables = {}, signal?: AbortSignal) {
-    const text = this.canary[name] ?? null;
-    if (text === null) return { exitCode: 0, stdout: '', stderr: '', timedOut: false };
+    const scriptText = this.canary[name] ?? null;
+    if (scriptText === null) return { exitCode: 0, stdout: '', stderr: '', timedOut: false };
+    const needsSeries = ['write', 'has', 'remove'].includes(name);
     const variables = {
       ...(this.slowdown > 1 && { slowdown: String(this.slowdown) }),
-      ...(['write', 'has', 'remove'].includes(name) ? { drill: this.drill } : {}),
+      // Scripts get the name of the series as `$drill`.
+      ...(needsSeries ? { drill: this.drill } : {}),
       ...Object.fromEntries(Object.entries(values).map(([key, value]) => [key, String(value)])),
     };
-    const script = { text, user: this.canary.user ?? null, kind: 'client', values: variables } as const;
-    const result = await this.lab.run(node, script, scriptTimeoutMs * this.slowdown, signal).catch(asFailure);
+    const script = { text: scriptText, user: this.canary.user ?? null, kind: 'client', values: variables } as const;
+    const result = await this.lab
+      .run(node, script, scriptTimeoutMs * this.slowdown, signal)
+      .catch(toFailureIfNodeNotRunning);
     if (result.exitCode !== 0) this.lastFailure = formatScriptOutput(`canary.${name}`, node, result);
     return result;
   }
@@ -130,14 +130,14 @@ export class CanaryClient {
 
   /** Writes until a write is acknowledged. @returns its number; null on timeout */
   async write(nodes?: readonly string[]): Promise<number | null> {
-    let n = 0;
-    // Each attempt gets a new number, so `n` ends as the number of the last attempt.
+    let writeNumber = 0;
+    // Each attempt gets a new number, so `writeNumber` ends as that of the last attempt.
     const takeNextNumber = () => {
-      n = this.nextWriteNumber();
-      return { n };
+      writeNumber = this.nextWriteNumber();
+      return { n: writeNumber };
     };
     const output = await this.runUntilSuccess('write', takeNextNumber, nodes);
-    return output === null ? null : n;
+    return output === null ? null : writeNumber;
   }
 
   /**
@@ -149,31 +149,33 @@ export class CanaryClient {
     return output === null ? null : (parseCanaryList(output).get(this.drill) ?? new Set());
   }
 
-  /** Returns those of `nodes` whose own replica has write `n`. */
-  async findNodesWithWrite(n: number, nodes: readonly string[]): Promise<readonly string[]> {
-    const results = await Promise.all(nodes.map((node) => this.run('has', node, { n })));
+  /** Returns those of `nodes` whose own replica has this write. */
+  async findNodesWithWrite(writeNumber: number, nodes: readonly string[]): Promise<readonly string[]> {
+    const results = await Promise.all(nodes.map((node) => this.run('has', node, { n: writeNumber })));
     return nodes.filter((_, index) => results[index]?.exitCode === 0);
   }
 
   /**
-   * Waits until all replicas that the headline counts on have write `n`.
+   * Waits until all working replicas have this write.
    * @returns the nodes that are still missing it on timeout
    */
-  async findNodesMissingWrite(n: number): Promise<readonly string[]> {
+  async findNodesMissingWrite(writeNumber: number): Promise<readonly string[]> {
     const confirmedNodes: string[] = [];
     const listUnconfirmed = () =>
       listWorkingNodes(this.roles.database).filter((node) => !confirmedNodes.includes(node));
     await this.#retry(async () => {
-      confirmedNodes.push(...(await this.findNodesWithWrite(n, listUnconfirmed())));
+      confirmedNodes.push(...(await this.findNodesWithWrite(writeNumber, listUnconfirmed())));
       return listUnconfirmed().length === 0;
     });
     return listUnconfirmed();
   }
 
-  /** Counts how many of {@link rows} are lost, and removes those from the set. Null if no node can list them. */
+  /**
+   * Counts how many of {@link expectedWrites} are lost, and removes those from the set. Null if no node can list them.
+   */
   async countLostRows(): Promise<number | null> {
-    const lostNumbers = await this.#findUnlisted([...this.rows]);
-    for (const n of lostNumbers ?? []) this.rows.delete(n);
+    const lostNumbers = await this.#findLostWrites([...this.rows]);
+    for (const writeNumber of lostNumbers ?? []) this.rows.delete(writeNumber);
     return lostNumbers?.length ?? null;
   }
 
@@ -182,7 +184,7 @@ export class CanaryClient {
    * them all.
    */
   async describeUnlistedWrites(acknowledged: readonly number[], nodes?: readonly string[]): Promise<string | null> {
-    const lostNumbers = await this.#findUnlisted(acknowledged, nodes);
+    const lostNumbers = await this.#findLostWrites(acknowledged, nodes);
     if (lostNumbers === null) return 'no node can list the writes';
     return lostNumbers.length === 0
       ? null
@@ -190,12 +192,12 @@ export class CanaryClient {
   }
 
   /** Returns those of `numbers` that the `list` script does not print. Null if no node can list the writes. */
-  async #findUnlisted(numbers: readonly number[], nodes?: readonly string[]): Promise<readonly number[] | null> {
+  async #findLostWrites(numbers: readonly number[], nodes?: readonly string[]): Promise<readonly number[] | null> {
     let lostNumbers: readonly number[] | null = null;
     // Retry, because a client may read from a replica that is still catching up.
     await this.#retry(async () => {
       const storedNumbers = await this.list(nodes);
-      lostNumbers = storedNumbers === null ? null : numbers.filter((n) => !storedNumbers.has(n));
+      lostNumbers = storedNumbers === null ? null : numbers.filter((writeNumber) => !storedNumbers.has(writeNumber));
       return lostNumbers === null || lostNumbers.length === 0;
     });
     return lostNumbers;
@@ -214,7 +216,7 @@ export class CanaryClient {
 }
 
 /** Turns the error for a node that is not running into the result of a failed script. Rethrows any other error. */
-function asFailure(error: unknown): ExecResult {
+function toFailureIfNodeNotRunning(error: unknown): ExecResult {
   if (!(error instanceof LabError) || error.code !== 'node/not-running') throw error;
   return { exitCode: 1, stdout: '', stderr: error.message, timedOut: false };
 }

@@ -13,33 +13,35 @@ import { createWriteScore, type WriteLedger } from './write-ledger.ts';
 import { planClientPlacements, type ClientPlacement } from './placement.ts';
 import { SideClient } from './side-client.ts';
 
-/** A count of 0 lost or at-risk writes is only shown if the last check for such writes is younger than this. */
+/** A count of 0 lost or at-risk writes is only shown if the last check for such writes is more recent than this. */
 const maxCheckAgeMs = 10_000;
 
 /**
- * Manages the clients of Keep writing as the lab changes. One writing client (a `SideClient`, or *side* for short) runs
- * on each side of a partition, always on a node that is up. Without a partition there is one. A *placement* says on
- * which nodes such a client can run; `placement.side` lists the nodes on its side of the partition, and is null without
- * a partition. All clients are built from one shared `TrialClients`, which knows the lab's servers.
+ * Manages the clients of Keep writing as the lab changes. One `SideClient` writes on each side of a partition, or one
+ * in the whole lab if there is no partition. Its *placement* lists the nodes on which it can run. All side clients are
+ * built from one shared `TrialClients`, which knows the lab's servers.
  *
  * Their results go to the write ledger, which counts the writes and tracks those that can still be lost.
  */
 export class WritingClientPool {
-  #clients: TrialClients | null = null;
-  #sides: readonly SideClient[] = [];
+  #trialClients: TrialClients | null = null;
+  #sideClients: readonly SideClient[] = [];
   #latest: { readonly view: LabView; readonly database: DatabaseView } | null = null;
-  /** The nodes, replicas and timeouts for which the clients were created. When it changes, they are recreated. */
+  /**
+   * Identifies the nodes, replicas and timeouts for which the clients were created. When it changes, they are
+   * recreated.
+   */
   #topologyKey = '';
   /** The last node that was the only leader. */
   #lastSoleLeader: string | null = null;
-  #closingSides = Promise.resolve();
+  #pendingCloses = Promise.resolve();
   readonly #checker: LedgerChecker;
 
-  /** @param createClients creates clients that know the nodes and links of a view. It throws LabError */
+  /** @param createTrialClients may throw LabError */
   constructor(
     private readonly ledger: WriteLedger,
     private readonly createClients: (view: LabView) => Promise<TrialClients>,
-    /** The recipe's weight for slow links in the clients' timeouts, see `CanarySpec.linkWeight`. */
+    /** How strongly slow links lengthen the clients' timeouts, see `CanarySpec.linkWeight`. */
     private readonly linkWeight?: number,
   ) {
     this.#checker = new LedgerChecker(ledger);
@@ -51,50 +53,50 @@ export class WritingClientPool {
 
   /** Whether a write was sent that can still be acknowledged. */
   get hasPendingWrites(): boolean {
-    return this.#sides.some(({ writer }) => writer.history.pendingWrites.length > 0);
+    return this.#sideClients.some(({ writer }) => writer.history.pendingWrites.length > 0);
   }
 
-  /** The interval between two checks: five write intervals. */
   get checkIntervalMs(): number {
-    return 5 * (this.#sides[0]?.writer.history.pace ?? 100);
+    const writesPerCheck = 5;
+    const writeIntervalMs = this.#sideClients[0]?.writer.history.pace ?? 100;
+    return writesPerCheck * writeIntervalMs;
   }
 
   /** Which of the ledger's counts are backed by a recent check. */
   get freshCounts(): { readonly lost: boolean; readonly atRisk: boolean } {
     const isFresh = (at: Millis | null) =>
-      at !== null && Date.now() - at < (this.#clients?.scaleTimeout(maxCheckAgeMs) ?? 0);
+      at !== null && Date.now() - at < (this.#trialClients?.scaleTimeout(maxCheckAgeMs) ?? 0);
     const { checkedAt } = this.#checker;
-    // In a consensus database, a majority has every acknowledged write, so none can be at risk.
-    const isSafe = this.#latest !== null && hasVotes(this.#latest.database);
-    return { lost: isFresh(checkedAt.lost), atRisk: isSafe || isFresh(checkedAt.atRisk) };
+    // In a database with elections, a majority has every acknowledged write, so none can be at risk.
+    const canNoneBeAtRisk = this.#latest !== null && hasVotes(this.#latest.database);
+    return { lost: isFresh(checkedAt.lost), atRisk: canNoneBeAtRisk || isFresh(checkedAt.atRisk) };
   }
 
   /**
-   * Returns the status of each client, for the view.
+   * Returns the status of each side client.
    * @param freshCounts which counts are backed by a recent check. Any other count is reported as null while it is 0
    */
   clients(freshCounts: WritingClientPool['freshCounts']): readonly WritingClient[] {
-    const byLane = this.#sides.toSorted((a, b) => a.placement.lane - b.placement.lane);
-    return byLane.map((side) => {
-      const { node, placement, score, last, writer } = side;
-      const atRisk = this.ledger.tracked.filter((write) => write.isAtRisk && write.score === score).length;
+    const sortedClients = this.#sideClients.toSorted((a, b) => a.placement.lane - b.placement.lane);
+    return sortedClients.map((sideClient) => {
+      const { node, placement, score, last, writer } = sideClient;
+      const atRiskCount = this.ledger.tracked.filter((write) => write.isAtRisk && write.score === score).length;
       return {
         node,
         side: placement.side,
         ...score,
         lost: freshCounts.lost || score.lost > 0 ? score.lost : null,
-        atRisk: freshCounts.atRisk || atRisk > 0 ? atRisk : null,
+        atRisk: freshCounts.atRisk || atRiskCount > 0 ? atRiskCount : null,
         ...last,
         pace: writer.history.pace,
-        ...this.#checker.getReadStatus(side),
+        ...this.#checker.getReadStatus(sideClient),
       };
     });
   }
 
   /**
-   * Moves the clients to the nodes that a view calls for, and passes their results to the ledger. It plans the
-   * placements, reuses or creates a side for each, closes the other sides, and opens the new ones.
-   * @throws LabError of `createClients`
+   * Moves the side clients to the nodes that this view calls for, and passes their results to the ledger.
+   * @throws LabError of `createTrialClients`
    */
   async follow(view: LabView, database: DatabaseView, shouldWrite: boolean): Promise<void> {
     this.#latest = { view, database };
@@ -103,7 +105,8 @@ export class WritingClientPool {
     const placements = planClientPlacements(view, database);
     const replicaNodes = database.replicas.filter(({ kind }) => kind !== 'none').map(({ node }) => node);
     // If a partition has ended in a split brain, clients avoid the old primary and go to the new one.
-    const isSplitWithoutPartition = leaders.length > 1 && placements[0]?.side === null;
+    const isUnpartitioned = placements[0]?.side === null;
+    const isSplitWithoutPartition = leaders.length > 1 && isUnpartitioned;
     const oldPrimary = isSplitWithoutPartition ? this.#lastSoleLeader : null;
     const topologyKey = JSON.stringify([
       view.nodes.map(({ id }) => id),
@@ -112,49 +115,61 @@ export class WritingClientPool {
       oldPrimary,
     ]);
     const hasTopologyChanged = topologyKey !== this.#topologyKey;
-    const clients = hasTopologyChanged || this.#clients === null ? await this.createClients(view) : this.#clients;
-    const previousSides = this.#sides;
-    // Reuse a client if it can stay on its node. A new client inherits the counts (`score`) of the previous client for
-    // the same group of nodes.
+    const trialClients =
+      hasTopologyChanged || this.#trialClients === null ? await this.createClients(view) : this.#trialClients;
+    const previousClients = this.#sideClients;
+    // Reuse a side client if it can stay on its node. The write counts belong to the side of the partition, so they
+    // pass to whichever client now serves it.
     const assignments = placements.map((placement) => {
-      const reusable = hasTopologyChanged ? undefined : previousSides.find((side) => canStay(side, placement));
-      const side = reusable ?? this.#createSide(clients, placement, oldPrimary);
-      return {
-        side,
-        placement,
-        score: previousSides.find((one) => String(one.placement.side) === String(placement.side))?.score,
-      };
+      const reusable = hasTopologyChanged
+        ? undefined
+        : previousClients.find((sideClient) => canStay(sideClient, placement));
+      const sideClient = reusable ?? this.#createSideClient(trialClients, placement, oldPrimary);
+      const predecessor = previousClients.find(
+        (previous) => String(previous.placement.side) === String(placement.side),
+      );
+      return { client: sideClient, placement, inheritedCounts: predecessor?.score };
     });
-    for (const side of previousSides) if (!assignments.some((one) => one.side === side)) this.#closeSide(side);
+    for (const sideClient of previousClients)
+      if (!assignments.some(({ client }) => client === sideClient)) this.#closeSideClient(sideClient);
     if (hasTopologyChanged) this.#closeConnections();
-    for (const { side, placement, score } of assignments)
-      Object.assign(side, { placement, score: score ?? createWriteScore() });
-    this.#clients = clients;
+    for (const { client, placement, inheritedCounts } of assignments) {
+      client.placement = placement;
+      client.score = inheritedCounts ?? createWriteScore();
+    }
+    this.#trialClients = trialClients;
     this.#topologyKey = topologyKey;
-    this.#sides = assignments.map(({ side }) => side);
-    // With no node to write from, writes count as paused.
+    this.#sideClients = assignments.map(({ client }) => client);
+    // With no node to write from, this counts as a failed write.
     if (shouldWrite && assignments.length === 0) this.ledger.pauses.recordFailed(Date.now());
     this.setWriting(shouldWrite);
-    for (const side of this.#sides) if (!previousSides.includes(side)) void side.open();
+    for (const sideClient of this.#sideClients) if (!previousClients.includes(sideClient)) void sideClient.open();
   }
 
   /** Starts or pauses the clients' writes, and passes their results to the ledger. */
   setWriting(shouldWrite: boolean): void {
-    for (const side of this.#sides) {
-      side.setWriting(shouldWrite);
-      this.#flushSide(side);
-      if (!shouldWrite) side.last = { ...side.last, writes: null, error: null };
+    for (const sideClient of this.#sideClients) {
+      sideClient.setWriting(shouldWrite);
+      this.#flushResults(sideClient);
+      if (!shouldWrite) sideClient.last = { ...sideClient.last, writes: null, error: null };
     }
   }
 
   /** Runs one round of checks for lost and at-risk writes. */
   async check(removesOldRows: boolean): Promise<void> {
-    const [latest, clients, sides] = [this.#latest, this.#clients, this.#sides];
-    if (latest === null || clients === null) return;
-    const groups = buildLinkOverview(latest.view).sides?.groups ?? [];
-    await this.#checker.check({ clients, database: latest.database, sides, groups });
-    const areSidesStillOpen = sides.every((side) => this.#sides.includes(side));
-    if (removesOldRows && areSidesStillOpen) await this.#checker.sweep(clients, this.#sides);
+    const latest = this.#latest;
+    const trialClients = this.#trialClients;
+    const sideClients = this.#sideClients;
+    if (latest === null || trialClients === null) return;
+    const partitionSides = buildLinkOverview(latest.view).sides?.groups ?? [];
+    await this.#checker.check({
+      clients: trialClients,
+      database: latest.database,
+      sides: sideClients,
+      groups: partitionSides,
+    });
+    const areClientsStillOpen = sideClients.every((sideClient) => this.#sideClients.includes(sideClient));
+    if (removesOldRows && areClientsStillOpen) await this.#checker.sweep(trialClients, this.#sideClients);
   }
 
   /**
@@ -162,58 +177,72 @@ export class WritingClientPool {
    * may be in flight.
    */
   async clear(): Promise<void> {
-    // The arguments are the replicas to wait for (none) and the time (infinite). So the ledger drops every write that
-    // the last check found among the rows, unless it is at risk.
-    this.ledger.settle([], Infinity);
-    if (this.#clients !== null) await this.#checker.clear(this.#clients, this.#sides);
+    // Forget the safe writes at once, however recent they are, and without waiting for any replica.
+    const requiredNodes: readonly string[] = [];
+    const farFuture = Infinity;
+    this.ledger.settle(requiredNodes, farFuture);
+    if (this.#trialClients !== null) await this.#checker.clear(this.#trialClients, this.#sideClients);
   }
 
   /** Closes all clients. Resolves when no write is in flight. */
   close(): Promise<void> {
-    for (const side of this.#sides) this.#closeSide(side);
+    for (const sideClient of this.#sideClients) this.#closeSideClient(sideClient);
     this.#closeConnections();
-    [this.#sides, this.#topologyKey] = [[], ''];
-    return this.#closingSides;
+    this.#sideClients = [];
+    this.#topologyKey = '';
+    return this.#pendingCloses;
   }
 
   /** Creates a client on the placement's best node. It connects to all servers except that of `oldPrimary`. */
-  #createSide(clients: TrialClients, placement: ClientPlacement, oldPrimary: string | null): SideClient {
+  #createSideClient(trialClients: TrialClients, placement: ClientPlacement, oldPrimary: string | null): SideClient {
     const [node = ''] = placement.nodes;
-    const client = clients.parts.createClient(node);
+    const client = trialClients.parts.createClient(node);
     const remotes = client.remotes.filter((remote) => oldPrimary === null || remote.node !== oldPrimary);
-    return new SideClient(clients, node, placement, { ...client, remotes });
+    return new SideClient(trialClients, node, placement, { ...client, remotes });
   }
 
   /**
-   * Passes a side's results to the ledger. The first side is the largest, and its pauses count as the lab's downtime.
-   * @param end only set if the side is closing. `runs`: its node is still up. `away`: its node is not, so the side's
-   *   failed writes do not count
+   * Passes a client's results to the ledger. The first client is on the largest side, and its pauses count as the lab's
+   * downtime.
+   * @param nodeStateAtClose only set if the client is closing: `runs` if its node is still up, or else `away`, so that
+   *   its failed writes do not count
    */
-  #flushSide(side: SideClient, end?: 'runs' | 'away'): void {
+  #flushResults(sideClient: SideClient, nodeStateAtClose?: 'runs' | 'away'): void {
     const leaders = this.#latest === null ? [] : getTally(this.#latest.database).leaders;
-    // The side's leader is only known if exactly one of its nodes leads.
-    const [leader = null, secondLeader] = leaders.filter((node) => side.placement.side?.includes(node) ?? true);
-    const isMain = side === this.#sides[0];
-    side.flushResults(this.ledger, { isMain, leader: secondLeader === undefined ? leader : null, ...(end && { end }) });
+    // The leader of a side is only known if exactly one of its nodes leads.
+    const { side: nodesOnSide } = sideClient.placement;
+    const [firstLeader = null, secondLeader] = leaders.filter(
+      (node) => nodesOnSide === null || nodesOnSide.includes(node),
+    );
+    const leader = secondLeader === undefined ? firstLeader : null;
+    const isMain = sideClient === this.#sideClients[0];
+    sideClient.flushResults(this.ledger, { isMain, leader, ...(nodeStateAtClose && { end: nodeStateAtClose }) });
   }
 
-  #closeSide(side: SideClient): void {
+  #closeSideClient(sideClient: SideClient): void {
     const { view, database } = this.#latest ?? {};
-    const doesServerRespond = database?.replicas.some(({ node, answers }) => node === side.node && answers) === true;
+    const doesServerRespond =
+      database?.replicas.some(({ node, answers }) => node === sideClient.node && answers) === true;
     const isUp =
-      view !== undefined && listUsableNodes(view).includes(side.node) && (doesServerRespond || !side.needsOwnServer);
-    this.#flushSide(side, isUp ? 'runs' : 'away');
-    this.#closingSides = Promise.all([this.#closingSides, side.close()]).then(() => undefined);
+      view !== undefined &&
+      listUsableNodes(view).includes(sideClient.node) &&
+      (doesServerRespond || !sideClient.needsOwnServer);
+    this.#flushResults(sideClient, isUp ? 'runs' : 'away');
+    this.#pendingCloses = Promise.all([this.#pendingCloses, sideClient.close()]).then(() => undefined);
   }
 
   #closeConnections(): void {
     this.#checker.disconnect();
-    this.#clients?.close();
-    this.#clients = null;
+    this.#trialClients?.close();
+    this.#trialClients = null;
   }
 }
 
-/** Whether a client may remain on its node: the node is usable, and has a responding server if the client needs one. */
+/**
+ * Whether a client may remain on its node. It must move if the node is unusable, or if it needs a responding server on
+ * its own node and only other nodes have one.
+ */
 function canStay({ node, needsOwnServer }: SideClient, { nodes, respondingNodes }: ClientPlacement): boolean {
-  return nodes.includes(node) && (!needsOwnServer || respondingNodes.length === 0 || respondingNodes.includes(node));
+  const isMovePointless = !needsOwnServer || respondingNodes.length === 0 || respondingNodes.includes(node);
+  return nodes.includes(node) && isMovePointless;
 }

@@ -10,21 +10,21 @@ export interface ParseContext {
   /** The recipe of the lab at this point, or null if the front matter names no known recipe. */
   readonly recipe: RecipeInfo | null;
   /**
-   * The names of the nodes that exist at this point, and the variables of `find` as `$name`. Commands can add nodes.
+   * The names by which commands can refer to nodes at this point: node names, and `$name` for each node variable that
+   * the walkthrough defines under `find`. Commands can add nodes.
    */
   readonly nodes: string[];
-  /** The node for commands whose fence names none, or null if such fences are only shown. */
+  /** The node on which a code block runs if it names none. If null, such blocks are only displayed. */
   readonly defaultNode: string | null;
   /** The names under which earlier commands save their output. */
   readonly saved: Set<string>;
-  /** Variables that earlier commands set in their shell. */
   readonly assigned: Set<string>;
   /** The entries of `nodes` that earlier commands have removed. Checks can still refer to them. */
   readonly removed: Set<string>;
   /** The numbers of the lines whose checkbox was parsed as a check or a choice. */
   readonly boxes: Set<number>;
   /** Switches to another lab, which a command deploys in place of this one. */
-  replaceLab(recipe: RecipeInfo, nodes: number): void;
+  replaceLab(recipe: RecipeInfo, nodeCount: number): void;
   /** All recipes. */
   readonly recipes: RequestContext['recipes'];
   /** Returns the next ID for a command, check or question, e.g. `join-node-2.command-1`. */

@@ -6,21 +6,20 @@ export interface StepSection {
   readonly content: RootContent[];
 }
 
-const isHeading = (node: RootContent, depth: number): node is Heading =>
-  node.type === 'heading' && node.depth === depth;
+const isHeading = (block: RootContent, depth: number): block is Heading =>
+  block.type === 'heading' && block.depth === depth;
 
 /**
- * Splits a walkthrough into its introduction and its steps. The headings that begin steps depend on the file:
- * - Normally they are the highest subheadings (`##`, or else `###` and so on). A single `#` is then the title, and is
- *   dropped.
+ * Splits a walkthrough into its introduction and its steps, and drops its title.
+ * - Normally the highest subheadings (`##`, or else `###` and so on) begin steps.
  * - With several `#` headings, or without subheadings, both `#` and `##` begin steps.
- * Headings inside `<details>` never begin a step.
+ * - Headings inside `<details>` never begin a step.
  */
-export function splitIntoSections(nodes: readonly RootContent[]): {
+export function splitIntoSections(blocks: readonly RootContent[]): {
   readonly intro: readonly RootContent[];
   readonly steps: readonly StepSection[];
 } {
-  const headings = listNodesOutsideDetails(nodes).filter((node) => node.type === 'heading');
+  const headings = listBlocksOutsideDetails(blocks).filter((block) => block.type === 'heading');
   const topHeadingCount = headings.filter(({ depth }) => depth === 1).length;
   const subheadingDepths = headings.map(({ depth }) => depth).filter((depth) => depth > 1);
   const doTopHeadingsBeginSteps = topHeadingCount > 1 || subheadingDepths.length === 0;
@@ -28,17 +27,20 @@ export function splitIntoSections(nodes: readonly RootContent[]): {
   const stepHeadings = new Set<RootContent>(headings.filter(({ depth }) => stepDepths.includes(depth)));
   const intro: RootContent[] = [];
   const steps: StepSection[] = [];
-  for (const node of nodes) {
+  for (const block of blocks) {
     const currentStep = steps.at(-1);
-    if (node.type === 'heading' && stepHeadings.has(node)) steps.push({ heading: node, content: [] });
-    else if (currentStep !== undefined) currentStep.content.push(node);
-    // A `#` before the first step is the title.
-    else if (!isHeading(node, 1)) intro.push(node);
+    if (block.type === 'heading' && stepHeadings.has(block)) steps.push({ heading: block, content: [] });
+    else if (currentStep !== undefined) currentStep.content.push(block);
+    // A `#` that begins no step is the title.
+    else if (!isHeading(block, 1)) intro.push(block);
   }
-  // A first `#` with at most one block before a `##` is the title too. That block belongs to the introduction.
-  const [first, second] = steps;
-  if (first?.heading.depth === 1 && second?.heading.depth === 2 && first.content.length <= 1) {
-    intro.push(...first.content);
+  // If `#` headings begin steps, the title has become the first step. It is recognised by having at most one block
+  // before a `##`. That block is the introduction.
+  const [firstStep, secondStep] = steps;
+  const isFirstStepTheTitle =
+    firstStep?.heading.depth === 1 && secondStep?.heading.depth === 2 && firstStep.content.length <= 1;
+  if (isFirstStepTheTitle) {
+    intro.push(...firstStep.content);
     steps.shift();
   }
   // Drop `#` headings without content, which only name a group of steps.
@@ -46,19 +48,21 @@ export function splitIntoSections(nodes: readonly RootContent[]): {
 }
 
 /**
- * Returns the nodes outside `<details>` elements. If an end tag is missing, it returns all nodes, so that this error
+ * Returns the blocks outside `<details>` elements. If an end tag is missing, it returns all blocks, so that this error
  * does not hide the later steps.
  */
-function listNodesOutsideDetails(nodes: readonly RootContent[]): readonly RootContent[] {
+function listBlocksOutsideDetails(blocks: readonly RootContent[]): readonly RootContent[] {
   let openDetailsCount = 0;
-  const outside = nodes.filter((node) => {
-    const parts = node.type === 'paragraph' ? node.children : [node];
+  const blocksOutside = blocks.filter((block) => {
+    const elements = block.type === 'paragraph' ? block.children : [block];
     // The start and end tags of `<details>`, except in HTML comments.
-    const tags = parts.flatMap((part) =>
-      part.type === 'html' && !part.value.startsWith('<!--') ? (part.value.match(/<\/?details\b/gi) ?? []) : [],
+    const tags = elements.flatMap((element) =>
+      element.type === 'html' && !element.value.startsWith('<!--')
+        ? (element.value.match(/<\/?details\b/gi) ?? [])
+        : [],
     );
     for (const tag of tags) openDetailsCount = Math.max(0, openDetailsCount + (tag.includes('/') ? -1 : 1));
     return openDetailsCount === 0;
   });
-  return openDetailsCount === 0 ? outside : nodes;
+  return openDetailsCount === 0 ? blocksOutside : blocks;
 }

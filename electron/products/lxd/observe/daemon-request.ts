@@ -7,10 +7,10 @@ import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
 /** A request to the REST API of an LXD or Incus daemon. */
 export interface DaemonRequest {
   readonly path: string;
-  /** The body, sent as JSON with POST. A request without a body or a method is a GET. */
+  /** The body, sent as JSON. */
   readonly body?: unknown;
+  /** By default POST if there is a body, and GET otherwise. */
   readonly method?: 'DELETE';
-  /** The time in milliseconds within which the complete response must arrive. */
   readonly timeoutMs: number;
 }
 
@@ -20,8 +20,12 @@ export interface DaemonRequest {
  * @throws LabError 'source/silent' if nothing listens, or if the response is not complete in time; 'source/unreadable'
  *   with the daemon's own message if it returns an error, or if the response has an unknown format
  */
-export function requestDaemon(sockets: NodeSockets, socket: string, daemonRequest: DaemonRequest): Promise<unknown> {
-  return requestOverConnection(() => sockets.stream(socket), {
+export function requestDaemon(
+  sockets: NodeSockets,
+  socketPath: string,
+  daemonRequest: DaemonRequest,
+): Promise<unknown> {
+  return requestOverConnection(() => sockets.stream(socketPath), {
     ...daemonRequest,
     timeoutMs: daemonRequest.timeoutMs * sockets.timeoutFactor,
   });
@@ -68,21 +72,21 @@ export async function requestOverConnection(
  * @throws LabError 'source/unreadable'; for an error response, with the HTTP status as its detail
  */
 export function parseDaemonResponse(responseBody: string): unknown {
-  let value: unknown = null;
+  let envelope: unknown = null;
   try {
-    value = JSON.parse(responseBody);
+    envelope = JSON.parse(responseBody);
   } catch {
     // Invalid JSON is reported below as an unknown format.
   }
-  if (typeof value !== 'object' || value === null || !('type' in value))
+  if (typeof envelope !== 'object' || envelope === null || !('type' in envelope))
     throw new LabError('source/unreadable', 'The response of the daemon has an unknown format.', {
       detail: responseBody,
     });
-  if (value.type === 'error')
+  if (envelope.type === 'error')
     throw new LabError(
       'source/unreadable',
-      'error' in value ? String(value.error) : '',
-      'error_code' in value ? { detail: String(value.error_code) } : {},
+      'error' in envelope ? String(envelope.error) : '',
+      'error_code' in envelope ? { detail: String(envelope.error_code) } : {},
     );
-  return 'metadata' in value ? value.metadata : null;
+  return 'metadata' in envelope ? envelope.metadata : null;
 }

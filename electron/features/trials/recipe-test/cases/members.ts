@@ -7,8 +7,8 @@ import { checkLabAfterChange } from '../writing/check-change.ts';
 import { tryKillRounds } from '../writing/kill-rounds.ts';
 import { writeDuringChange } from '../../scripted/concurrent-writes.ts';
 
-/** Returns the shape of the default lab, or of a smaller one if the default cannot grow. */
-const getGrowableShape = (recipe: RecipeFile): LabShape =>
+/** Returns the size and settings of the default lab, with one node fewer if the default is already the maximum. */
+const getGrowableLabSize = (recipe: RecipeFile): LabShape =>
   getLabShape(recipe, Math.min(recipe.nodes.default, recipe.nodes.max - 1));
 
 /**
@@ -16,12 +16,13 @@ const getGrowableShape = (recipe: RecipeFile): LabShape =>
  * deployed with. The cases share a lab, so that anything they leave behind accumulates.
  */
 export function memberCases(recipe: RecipeFile): readonly FolderCase[] {
-  if (recipe.join.length === 0 || recipe.nodes.max === recipe.nodes.min) return [];
-  const { words } = getMainDatabase(recipe);
+  const canAddMembers = recipe.join.length > 0 && recipe.nodes.max !== recipe.nodes.min;
+  if (!canAddMembers) return [];
+  const { words: roleNames } = getMainDatabase(recipe);
   const role = chooseRoleToRemove(recipe);
-  // A single remaining node would have no majority to remove the dead one.
+  // In a lab of one node plus the added one, the survivor would have no majority to remove the dead node.
   const removeDeadCases =
-    getGrowableShape(recipe).nodes === 1
+    getGrowableLabSize(recipe).nodes === 1
       ? []
       : [{ id: 'members/remove-dead', title: 'Remove a dead node', run: removeDead }];
   const leaveTwiceCase = { id: 'members/leave-twice', title: 'Remove a node that has left already', run: leaveTwice };
@@ -29,7 +30,7 @@ export function memberCases(recipe: RecipeFile): readonly FolderCase[] {
     { id: 'members/add', title: 'Add a node', run: async (context) => void (await ensureAddedNode(context)) },
     {
       id: `members/remove-${role}`,
-      title: `Remove ${role === 'leader' ? 'the' : 'one'} ${words[role]}`,
+      title: `Remove ${role === 'leader' ? 'the' : 'one'} ${roleNames[role]}`,
       run: removeRunning,
     },
     ...removeDeadCases,
@@ -44,43 +45,45 @@ export function memberCases(recipe: RecipeFile): readonly FolderCase[] {
  */
 function chooseRoleToRemove(recipe: RecipeFile): 'leader' | 'follower' {
   const { kind, leaderless, promotedBy } = getMainDatabase(recipe);
-  // A database with a majority elects a new leader. One with a primary needs a failover manager and a `leave` script.
-  const canSwitchOver = kind === 'majority' ? !leaderless : promotedBy !== null && recipe.leave.length > 0;
+  const hasFailoverManager = promotedBy !== null;
+  const hasLeaveSteps = recipe.leave.length > 0;
+  // A consensus database elects a new leader, unless it has no leaders at all.
+  const canSwitchOver = kind === 'majority' ? !leaderless : hasFailoverManager && hasLeaveSteps;
   return canSwitchOver ? 'leader' : 'follower';
 }
 
 /** Returns a client for a lab that has one added node, adding it unless the previous case did. */
 async function ensureAddedNode(context: FolderCaseContext): Promise<CanaryClient> {
-  const shape = getGrowableShape(context.recipe);
-  const client = await prepareLabWithWrite(context, shape);
+  const labSize = getGrowableLabSize(context.recipe);
+  const client = await prepareLabWithWrite(context, labSize);
   const { lab } = client;
-  if (lab.view.nodes.length > shape.nodes) return client;
+  if (lab.view.nodes.length > labSize.nodes) return client;
   context.note('adding a node');
   const { node } = await lab.perform((backend) => backend.call('member.add', { lab: lab.name }));
   await checkLabAfterChange(context, client, `add ${node}`);
   return client;
 }
 
-/** Removes a node while the others write, and checks the lab afterwards. @param what the title of the check */
-async function remove(
+/** Removes a node while the others write, and checks the lab afterwards. */
+async function removeAndCheck(
   context: FolderCaseContext,
   client: CanaryClient,
   node: string,
-  what: string,
+  checkTitle: string,
   { force = false } = {},
 ): Promise<void> {
   const { lab } = client;
-  context.note(what);
+  context.note(checkTitle);
   const concurrentWrites = await writeDuringChange(client, node, async () => {
     await lab.perform((backend) => backend.call('member.remove', { lab: lab.name, node, force }));
   });
-  await checkLabAfterChange(context, client, what, concurrentWrites);
+  await checkLabAfterChange(context, client, checkTitle, concurrentWrites);
 }
 
 async function removeRunning(context: FolderCaseContext): Promise<void> {
   const client = await ensureAddedNode(context);
   const node = client.roles.pick(chooseRoleToRemove(context.recipe));
-  await remove(context, client, node, `remove ${client.roles.formatNode(node)}`);
+  await removeAndCheck(context, client, node, `remove ${client.roles.formatNode(node)}`);
 }
 
 /** Kills a follower, and removes it by force. */
@@ -92,10 +95,13 @@ async function removeDead(context: FolderCaseContext): Promise<void> {
   // The node stays dead: no later repair should start it.
   lab.forgetFaults();
   await lab.waitUntil(client.timeoutMs, () => lab.isSteady);
-  await remove(context, client, node, `kill ${node}, and remove it`, { force: true });
+  await removeAndCheck(context, client, node, `kill ${node}, and remove it`, { force: true });
 }
 
-/** Checks that `leave` is idempotent, because `quorate finish` runs it again after an interrupted run. */
+/**
+ * Checks that the recipe's `leave` steps are idempotent, because `quorate finish` runs them again after an interrupted
+ * run.
+ */
 async function leaveTwice(context: FolderCaseContext): Promise<void> {
   const client = await ensureAddedNode(context);
   const { lab } = client;
@@ -105,7 +111,7 @@ async function leaveTwice(context: FolderCaseContext): Promise<void> {
     await lab.leave(node);
     await lab.waitUntil(client.timeoutMs, () => lab.isSteady);
   }
-  await remove(context, client, node, `run leave twice for ${node}, and remove it`, { force: true });
+  await removeAndCheck(context, client, node, `run leave twice for ${node}, and remove it`, { force: true });
 }
 
 /**
@@ -113,10 +119,11 @@ async function leaveTwice(context: FolderCaseContext): Promise<void> {
  * the majority, which only a failover reveals.
  */
 async function tryKillsAfterChanges(context: FolderCaseContext): Promise<void> {
-  const shape = getGrowableShape(context.recipe);
-  const { view } = await context.labFixture.getHealthyLab(shape);
-  const isAsDeployed = view.nodes.every(({ name }, index) => name === `node-${index + 1}`);
-  // The kills need a lab that has its original size, and from which a node has been removed.
-  if (isAsDeployed || view.nodes.length > shape.nodes) await removeRunning(context);
-  await tryKillRounds(context, { shape, fault: 'members' });
+  const labSize = getGrowableLabSize(context.recipe);
+  const { view } = await context.labFixture.getHealthyLab(labSize);
+  const hasOnlyOriginalNodes = view.nodes.every(({ name }, index) => name === `node-${index + 1}`);
+  // The kills need a lab of its original size from which a node has been removed. `removeRunning` produces one.
+  const hasExtraNode = view.nodes.length > labSize.nodes;
+  if (hasOnlyOriginalNodes || hasExtraNode) await removeRunning(context);
+  await tryKillRounds(context, { shape: labSize, fault: 'members' });
 }

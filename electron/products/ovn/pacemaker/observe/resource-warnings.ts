@@ -10,7 +10,7 @@ import { getFailedResourceId } from './crm-mon.ts';
 import { chooseBestReport } from './node-reports.ts';
 import type { PacemakerWarningFacts } from './warning-facts.ts';
 
-/** How long a warning waits for its cause, which comes with the next failover forecast. */
+/** How long a warning is held back while its cause is unknown. The next failover forecast names the cause. */
 const causeTimeoutMs = 5000;
 
 /** Returns the warnings about the configuration and the failures of Pacemaker's resources. */
@@ -28,7 +28,8 @@ export function listResourceWarnings(
 }
 
 /**
- * Adds to a warning the advice to run a command. The command is also listed, so that other warnings do not repeat it.
+ * Adds to a warning the advice to run a command. The command is also listed in `commands`, so that other warnings do
+ * not repeat it.
  */
 const withCommand = (warning: Warning, command: string, remedy?: Remedy): WarningWithCommands => ({
   warning: { ...warning, ...adviseCommand(command, remedy) },
@@ -36,15 +37,17 @@ const withCommand = (warning: Warning, command: string, remedy?: Remedy): Warnin
 });
 
 /**
- * Warns if the clone lacks `notify=true`. `pcs resource create … promotable … meta notify=true` sets it on the
- * primitive: the status looks fine, but nothing is replicated.
+ * Warns if `notify=true` is not set on the clone, which runs the database resource (the primitive) on several nodes.
+ * `pcs resource create … promotable … meta notify=true` sets it on the primitive instead: the status then looks fine,
+ * but nothing is replicated.
  */
 function notifyWarnings({ placementInputs, resource }: PacemakerWarningFacts): readonly WarningWithCommands[] {
-  const configured = placementInputs?.cib?.resources.find(({ id }) => id === resource);
-  if (configured === undefined || configured.clone === null || configured.notify === 'clone') return [];
-  const where = configured.notify === 'primitive' ? `is set on ${resource}, where it has no effect` : 'is not set';
-  const message = `notify=true ${where}. Backups are not told which server was promoted, so they do not replicate.`;
-  const command = `pcs resource meta ${configured.clone} notify=true`;
+  const resourceConfig = placementInputs?.cib?.resources.find(({ id }) => id === resource);
+  if (resourceConfig === undefined || resourceConfig.clone === null || resourceConfig.notify === 'clone') return [];
+  const problem =
+    resourceConfig.notify === 'primitive' ? `is set on ${resource}, where it has no effect` : 'is not set';
+  const message = `notify=true ${problem}. Backups are not told which server was promoted, so they do not replicate.`;
+  const command = `pcs resource meta ${resourceConfig.clone} notify=true`;
   return [withCommand({ code: 'resource/silent-notify', message }, command, actionRemedy('mend-notify'))];
 }
 
@@ -70,39 +73,42 @@ function unmanagedWarnings(
   const unmanagedInstances = instances.filter(({ id, managed }) => id === resource && !managed);
   const repairs = (outlook.forecast?.repairs ?? []).filter(({ name }) => /^(?:is-managed|maintenance)/.test(name));
   if (unmanagedInstances.length === 0) return [];
-  // The repairs name the setting that is the cause. Without any, the warning first waits for the next forecast.
+  // Each repair names a setting that is a cause. If there is none yet, wait for the next forecast.
   if (repairs.length === 0 && !hasPersisted('unmanaged', causeTimeoutMs)) return [];
-  const nodes = unmanagedInstances.flatMap((one) => one.nodes).toSorted();
-  const where = nodes.length === 0 ? '' : ` on ${formatList(nodes)}`;
-  const why = repairs.length === 0 ? '' : `: ${formatRepairCauses(repairs)}`;
-  const message = `Pacemaker does not manage ${resource}${where}${why}. If it fails there, it is not repaired.`;
+  const nodes = unmanagedInstances.flatMap((instance) => instance.nodes).toSorted();
+  const locationText = nodes.length === 0 ? '' : ` on ${formatList(nodes)}`;
+  const causeText = repairs.length === 0 ? '' : `: ${formatRepairCauses(repairs)}`;
+  const message = `Pacemaker does not manage ${resource}${locationText}${causeText}. If it fails there, it is not repaired.`;
   const commands = repairs.map(({ command }) => command);
   return [{ warning: { code: 'resource/unmanaged', message, ...adviseCibRepairs(repairs) }, commands }];
 }
 
 /**
- * Warns about each failed action. A cleanup does not remove the cause, so it is only advised if the resource works
- * again, or is blocked only by its fail count.
+ * Warns about each failed action. A cleanup does not remove the cause, so it is not advised if a failed start or stop
+ * has blocked the resource: that action would just fail again.
  */
 function failureWarnings({ reports, findLogLine }: PacemakerWarningFacts): readonly WarningWithCommands[] {
-  const mon = chooseBestReport(reports)?.clusterView?.pacemaker;
-  return (mon?.failures ?? []).map((failure) => {
+  const pacemakerStatus = chooseBestReport(reports)?.clusterView?.pacemaker;
+  return (pacemakerStatus?.failures ?? []).map((failure) => {
     const { task, node, result, reason } = failure;
     const resource = getFailedResourceId(failure);
-    const history = mon?.history.find((one) => one.node === node && one.resource === resource);
+    const history = pacemakerStatus?.history.find((entry) => entry.node === node && entry.resource === resource);
     const failCount = history?.failCount ?? 0;
     const outcome = result === 'Timed Out' ? `${task} timed out` : `${task} returned "${result}"`;
     const command = `pcs resource cleanup ${resource}`;
-    const cleanup = adviseCommand(command, actionRemedy('cleanup'));
-    const wouldFailAgain = history?.blocked === true && (task === 'start' || task === 'stop');
+    const cleanupAdvice = adviseCommand(command, actionRemedy('cleanup'));
+    // A resource is blocked on a node once it has failed there as often as `migration-threshold` allows.
+    const isBlocked = history?.blocked === true;
+    const wouldFailAgain = isBlocked && (task === 'start' || task === 'stop');
     const quote = findLogLine(failure) ?? (reason === '' ? null : { node, text: reason });
     const warning: Warning = {
       code: 'resource/failed',
-      message:
-        history?.blocked === true
-          ? `${resource} is blocked on ${node} after a failure: ${outcome}.`
-          : `${resource} failed on ${node}: ${outcome}${failCount > 0 ? ` (fail count ${failCount})` : ''}.`,
-      ...(wouldFailAgain ? unknownCause(`When it is repaired, let Pacemaker try again: \`${command}\``) : cleanup),
+      message: isBlocked
+        ? `${resource} is blocked on ${node} after a failure: ${outcome}.`
+        : `${resource} failed on ${node}: ${outcome}${failCount > 0 ? ` (fail count ${failCount})` : ''}.`,
+      ...(wouldFailAgain
+        ? unknownCause(`When it is repaired, let Pacemaker try again: \`${command}\``)
+        : cleanupAdvice),
       ...(quote === null ? {} : { quote }),
       node,
     };

@@ -16,7 +16,9 @@ export function createTokenSecret(): string {
   return randomBytes(32).toString('hex');
 }
 
-/** The database only contains this hash, so that nobody can join after reading the database. */
+/**
+ * Hashes a token's secret. The database stores only this hash, so that reading the database does not let anybody join.
+ */
 export function secretHash(secret: string): string {
   return createHash('sha256').update(secret).digest('hex');
 }
@@ -54,35 +56,38 @@ function isToken(value: unknown): value is JoinToken {
 
 /**
  * Returns the offset that Go's `CorruptInputError` reports for invalid padded base64, or `null` if the text is valid.
- * Base64 consists of groups of four digits, and a last group of two or three digits is padded with `=`. Line ends are
- * ignored.
+ * Base64 consists of groups of four digits (`A-Za-z0-9+/`), and a last group of two or three digits is padded with `=`.
+ * Line ends are ignored.
  * @see https://github.com/golang/go/blob/master/src/encoding/base64/base64.go decodeQuantum
  */
 function findBase64ErrorOffset(text: string): number | null {
-  const bytes = [...Buffer.from(text)].map((code, at) => ({ char: String.fromCharCode(code), at }));
-  const chars = bytes.filter(({ char }) => char !== '\n' && char !== '\r');
-  const firstNonDigit = chars.findIndex(({ char }) => !/[A-Za-z0-9+/]/.test(char));
+  const allChars = [...Buffer.from(text)].map((code, offset) => ({ char: String.fromCharCode(code), offset }));
+  const chars = allChars.filter(({ char }) => char !== '\n' && char !== '\r');
+  const firstNonDigitIndex = chars.findIndex(({ char }) => !/[A-Za-z0-9+/]/.test(char));
   const isPadding = (index: number) => chars[index]?.char === '=';
-  const digitCount = firstNonDigit === -1 ? chars.length : firstNonDigit;
+  const hasOnlyDigits = firstNonDigitIndex === -1;
+  const digitCount = hasOnlyDigits ? chars.length : firstNonDigitIndex;
   const digitsInLastGroup = digitCount % 4;
   // Without padding, the last group must be complete.
-  if (firstNonDigit === -1) return digitsInLastGroup === 0 ? null : bytes.length - digitsInLastGroup;
-  const offsetOf = (index: number) => chars[index]?.at ?? bytes.length;
+  if (hasOnlyDigits) return digitsInLastGroup === 0 ? null : allChars.length - digitsInLastGroup;
+  const offsetOf = (index: number) => chars[index]?.offset ?? allChars.length;
   // An invalid character, or padding too early in a group.
-  if (!isPadding(firstNonDigit) || digitsInLastGroup < 2) return offsetOf(firstNonDigit);
-  const paddingEnd = firstNonDigit + (digitsInLastGroup === 2 ? 2 : 1);
-  // Two digits need a second `=`.
-  if (digitsInLastGroup === 2 && chars.length === firstNonDigit + 1) return bytes.length;
-  if (digitsInLastGroup === 2 && !isPadding(firstNonDigit + 1)) return offsetOf(firstNonDigit + 1) - 1;
+  if (!isPadding(firstNonDigitIndex) || digitsInLastGroup < 2) return offsetOf(firstNonDigitIndex);
+  const needsSecondPadding = digitsInLastGroup === 2;
+  const paddingEnd = firstNonDigitIndex + (needsSecondPadding ? 2 : 1);
+  // Two digits need a second `=`. If another character is in its place, Go reports the offset just before it.
+  if (needsSecondPadding && chars.length === firstNonDigitIndex + 1) return allChars.length;
+  if (needsSecondPadding && !isPadding(firstNonDigitIndex + 1)) return offsetOf(firstNonDigitIndex + 1) - 1;
   // Nothing may follow the padding.
   return paddingEnd < chars.length ? offsetOf(paddingEnd) : null;
 }
 
 /** Go's message for the two common cases: an invalid first character, and text that ends too early. */
 function describeJsonError(json: string): string {
-  const first = json.trimStart()[0];
-  if (first === undefined) return 'unexpected end of JSON input';
+  const firstCharacter = json.trimStart()[0];
+  if (firstCharacter === undefined) return 'unexpected end of JSON input';
   // A JSON value starts with a brace, a bracket, a quote, a number, or `true`, `false` or `null`.
-  if (!/[{["\-0-9tfn]/.test(first)) return `invalid character '${first}' looking for beginning of value`;
+  if (!/[{["\-0-9tfn]/.test(firstCharacter))
+    return `invalid character '${firstCharacter}' looking for beginning of value`;
   return 'unexpected end of JSON input';
 }

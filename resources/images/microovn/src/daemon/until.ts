@@ -1,8 +1,9 @@
 /**
  * Polls `probe` until it returns something other than `null`, with increasing delays of 10 to 60 ms.
- * @throws Error `<what> within <timeout> s: <last error of probe>`
+ * @param awaited what the caller waits for, for the error message, e.g. `node-1 to catch up`
+ * @throws Error on timeout, with the last error of `probe`
  */
-export async function pollUntil<T>(what: string, timeoutMs: number, probe: () => Promise<T | null>): Promise<T> {
+export async function pollUntil<T>(awaited: string, timeoutMs: number, probe: () => Promise<T | null>): Promise<T> {
   const deadlineAt = Date.now() + timeoutMs;
   let lastError = 'not yet';
   for (let delayMs = 10; ; delayMs = Math.min(delayMs * 1.2, 60)) {
@@ -12,7 +13,7 @@ export async function pollUntil<T>(what: string, timeoutMs: number, probe: () =>
     } catch (error) {
       lastError = error instanceof Error ? error.message : String(error);
     }
-    if (Date.now() + delayMs > deadlineAt) throw new Error(`${what} within ${timeoutMs / 1000} s: ${lastError}`);
+    if (Date.now() + delayMs > deadlineAt) throw new Error(`${awaited} within ${timeoutMs / 1000} s: ${lastError}`);
     await new Promise((resolve) => setTimeout(resolve, delayMs));
   }
 }
