@@ -2,11 +2,11 @@ import { withProcessLock } from '../lib/state/process-lock.mjs';
 import { SetupError } from './say.mjs';
 
 /**
- * Runs work on a folder under a lock that excludes other processes, e.g. `npm ci` or a build. Other processes wait.
+ * Runs `work`, e.g. `npm ci` or a build, while it holds a lock on a folder. Other processes wait for the lock.
  * @template T
  * @param {string} folder an absolute path
- * @param {() => Promise<T>} work must check whether another process has done it in the meantime
- * @param {number} timeoutMs how long to wait for each other process
+ * @param {() => Promise<T>} work must first check whether another process has already done the same work
+ * @param {number} timeoutMs how long to wait for any one process that holds the lock
  * @returns {Promise<T>}
  * @throws SetupError on timeout
  */

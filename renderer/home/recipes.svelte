@@ -17,11 +17,11 @@
 
   /** The section of the home page that lists the recipes in columns, ready to be deployed. */
   interface Props {
-    onOptions: (recipe: RecipeCard) => void;
-    /** Runs `work`, and shows its error under that title. */
-    attempt: (title: string, work: () => Promise<void>) => Promise<void>;
+    onShowOptions: (recipe: RecipeCard) => void;
+    /** Runs `work`, and shows any error under `errorTitle`. */
+    runAndShowError: (errorTitle: string, work: () => Promise<void>) => Promise<void>;
   }
-  let { onOptions, attempt }: Props = $props();
+  let { onShowOptions, runAndShowError }: Props = $props();
   const shell = getShell();
   const { stores } = shell;
   const tasks = new LabTasks(shell);
@@ -34,9 +34,12 @@
   const hasFilter = $derived((stores.recipes?.length ?? 0) > maxRecipesWithoutFilter);
   const groups = $derived(groupRecipes(stores.recipes ?? [], hasFilter ? filterText : ''));
 
+  /** The user's own recipes have a group in addition to the standard ones. */
+  const hasFourthColumn = $derived(groups.length > listingGroups.length);
+
   async function deploy(recipe: RecipeCard): Promise<void> {
     deployingKind = recipe.kind;
-    await attempt(words.home.notDeployed, () => tasks.deploy({ recipe: recipe.kind }));
+    await runAndShowError(words.home.notDeployed, () => tasks.deploy({ recipe: recipe.kind }));
     deployingKind = null;
   }
 </script>
@@ -48,7 +51,7 @@
       small
       kind="quiet"
       icon={FolderPlus}
-      onclick={() => void attempt(words.recipe.cannotRead, () => chooseRecipeFolder(shell))}
+      onclick={() => void runAndShowError(words.recipe.cannotRead, () => chooseRecipeFolder(shell))}
     >
       {words.recipe.add}
     </Button>
@@ -62,8 +65,9 @@
       </Notice>
     </div>
   {:else}
-    <div class="groups" class:four={groups.length > listingGroups.length}>
+    <div class="groups" class:four={hasFourthColumn}>
       {#if stores.recipes === null}
+        <!-- Empty columns hold the space while the recipes load. -->
         {#each listingGroups as id (id)}<div class="group" aria-hidden="true"></div>{/each}
       {:else}
         {#each groups as { id, recipes } (id)}
@@ -76,7 +80,7 @@
                   canDeploy={shell.canDeploy && deployingKind === null}
                   isDeploying={deployingKind === recipe.kind}
                   onDeploy={() => void deploy(recipe)}
-                  onOptions={() => onOptions(recipe)}
+                  onOptions={() => onShowOptions(recipe)}
                 />
               {/each}
             </div>

@@ -4,15 +4,15 @@ import type { LabState } from './lab-state.svelte.ts';
 const doubleClickGapMs = 250;
 
 /**
- * Makes a double-click on a node open its shell. The first click selects the node, which opens the side panel and
- * shifts the nodes away from under the pointer. The panel is therefore delayed briefly, and a slower second click
- * counts for the same node wherever it lands.
+ * Makes a double-click on a node open its shell. Normally the first click would select the node and open the side
+ * panel, which shifts the node away from under the pointer. So the panel is delayed briefly. If the second click comes
+ * even later, it counts for the same node wherever it lands.
  */
 export class DoubleClick {
-  /** The node that the first click selected, if that click opens the side panel. */
-  #node: string | null = null;
+  /** The node of the first click. Null if that click hit no node, or if the side panel was already open. */
+  #firstClickedNode: string | null = null;
   #timer: ReturnType<typeof setTimeout> | undefined;
-  #isWaiting = $state(false);
+  #isAwaitingSecondClick = $state(false);
 
   constructor(
     private readonly lab: LabState,
@@ -21,7 +21,7 @@ export class DoubleClick {
 
   /** Whether the side panel must stay closed because a second click may follow. */
   get isWaiting(): boolean {
-    return this.#isWaiting;
+    return this.#isAwaitingSecondClick;
   }
 
   /** The click handler, to be attached to the whole lab screen in the capture phase. */
@@ -30,21 +30,22 @@ export class DoubleClick {
     const isFirstClick = event.detail === 1;
     const isSecondClick = event.detail === 2;
     // The second click must not select whatever has moved under the pointer.
-    if (isSecondClick && this.#node !== null) return event.stopPropagation();
-    const card = event.target instanceof Element ? event.target.closest<HTMLElement>('[data-node]') : null;
+    if (isSecondClick && this.#firstClickedNode !== null) return event.stopPropagation();
+    const nodeElement = event.target instanceof Element ? event.target.closest<HTMLElement>('[data-node]') : null;
     const wouldOpenPanel = isFirstClick && !this.lab.hasSelection;
-    this.#node = wouldOpenPanel ? (card?.dataset['node'] ?? null) : null;
-    this.#isWaiting = this.#node !== null;
+    this.#firstClickedNode = wouldOpenPanel ? (nodeElement?.dataset['node'] ?? null) : null;
+    this.#isAwaitingSecondClick = this.#firstClickedNode !== null;
     clearTimeout(this.#timer);
-    if (this.#isWaiting) this.#timer = setTimeout(() => (this.#isWaiting = false), doubleClickGapMs);
+    if (this.#isAwaitingSecondClick)
+      this.#timer = setTimeout(() => (this.#isAwaitingSecondClick = false), doubleClickGapMs);
   };
 
   /** The double-click handler, attached in the same way as `onclick`. */
   readonly ondblclick = (event: MouseEvent): void => {
-    if (this.#node === null) return;
+    if (this.#firstClickedNode === null) return;
     event.stopPropagation();
     this.lab.setLabSelected(false);
-    this.openShell(this.#node);
-    this.#node = null;
+    this.openShell(this.#firstClickedNode);
+    this.#firstClickedNode = null;
   };
 }

@@ -7,8 +7,10 @@ import { RpcClient } from '../../shared/rpc/rpc-client.ts';
 import type { Transport } from '../../shared/rpc/transport.ts';
 
 /**
- * The state of the page's connection to the backend. `connecting`: no response yet since the page was opened. `away`:
- * not reachable. `refused`: the backend does not accept this page.
+ * The state of the page's connection to the backend.
+ * - `connecting`: there has been no response since the page was opened.
+ * - `away`: the backend is not reachable.
+ * - `refused`: the backend does not accept this page's token.
  */
 export type ConnectionState = 'connecting' | 'open' | 'away' | 'refused';
 
@@ -20,6 +22,7 @@ export type BackendDialer = () => Promise<Transport>;
 
 /** The delays between reconnection attempts. The last one repeats. */
 const retryDelaysMs = [250, 500, 1000, 2000] as const;
+const maxRetriesAfterRefusal = retryDelaysMs.length;
 
 /**
  * The page's one RPC client for the backend. If the connection is lost, it reconnects and subscribes to all topics
@@ -34,19 +37,19 @@ export class BackendConnection implements BackendClient {
   #client: BackendClient | null = null;
   #failedAttempts = 0;
   /**
-   * The number of consecutive refusals. A single refusal can also mean that the backend was starting, or that a network
-   * changed.
+   * The number of consecutive refusals. A single refusal is not final: the backend may have been starting, or a network
+   * may have changed.
    */
   #refusalCount = 0;
   #isClosed = false;
   #retryTimer: ReturnType<typeof setTimeout> | undefined;
-  /** For each active subscription, the function that opens it on the current connection. */
-  #subscriptionOpeners: readonly (() => void)[] = [];
-  /** Resumes the calls that wait for the first connection. */
+  /** For each active subscription, the function that subscribes on the current connection. */
+  #subscribers: readonly (() => void)[] = [];
+  /** The functions that resume the calls that wait for the first connection attempt. */
   #waitingCalls: (() => void)[] = [];
 
   constructor(private readonly dial: BackendDialer) {
-    void this.#open();
+    void this.#connect();
   }
 
   /** The state of the connection. Reactive. */
@@ -63,7 +66,7 @@ export class BackendConnection implements BackendClient {
   tryNow(): void {
     if (this.#state === 'open' || this.#state === 'connecting') return;
     clearTimeout(this.#retryTimer);
-    void this.#open();
+    void this.#connect();
   }
 
   async call<N extends CallName>(name: N, input: CallInput<N>, signal?: CancelSignal): Promise<CallOutput<N>> {
@@ -83,19 +86,19 @@ export class BackendConnection implements BackendClient {
     onEnd: (error: WireError | null) => void = () => undefined,
   ): () => void {
     let unsubscribe: () => void = () => undefined;
-    const open = () => {
-      unsubscribe =
-        this.#client?.subscribe(name, input, onValue, (error) => {
-          // A lost connection does not end the subscription: it is opened again after the reconnect.
-          if (error?.code === 'door/closed') return;
-          this.#forgetSubscription(open);
-          onEnd(error);
-        }) ?? unsubscribe;
+    const subscribeOnConnection = () => {
+      if (this.#client === null) return;
+      unsubscribe = this.#client.subscribe(name, input, onValue, (error) => {
+        // A lost connection does not end the subscription: it is opened again after the reconnect.
+        if (error?.code === 'door/closed') return;
+        this.#forgetSubscription(subscribeOnConnection);
+        onEnd(error);
+      });
     };
-    this.#subscriptionOpeners = [...this.#subscriptionOpeners, open];
-    if (this.#client !== null) open();
+    this.#subscribers = [...this.#subscribers, subscribeOnConnection];
+    subscribeOnConnection();
     return () => {
-      this.#forgetSubscription(open);
+      this.#forgetSubscription(subscribeOnConnection);
       unsubscribe();
     };
   }
@@ -116,15 +119,15 @@ export class BackendConnection implements BackendClient {
     this.#client?.close();
   }
 
-  #forgetSubscription(open: () => void): void {
-    this.#subscriptionOpeners = this.#subscriptionOpeners.filter((other) => other !== open);
+  #forgetSubscription(subscribeOnConnection: () => void): void {
+    this.#subscribers = this.#subscribers.filter((other) => other !== subscribeOnConnection);
   }
 
   /**
    * Makes one connection attempt. On success it reopens the subscriptions, and on failure it schedules the next
    * attempt.
    */
-  async #open(): Promise<void> {
+  async #connect(): Promise<void> {
     try {
       const transport = await this.dial();
       if (this.#isClosed) return transport.close();
@@ -142,7 +145,7 @@ export class BackendConnection implements BackendClient {
       this.#failedAttempts = 0;
       this.#refusalCount = 0;
       this.#setState('open');
-      for (const open of this.#subscriptionOpeners) open();
+      for (const subscribeOnConnection of this.#subscribers) subscribeOnConnection();
     } catch (error) {
       if (this.#isClosed) return;
       const isRefused = error instanceof LabError && error.code === 'auth/refused';
@@ -154,17 +157,17 @@ export class BackendConnection implements BackendClient {
   #scheduleReconnect(state: 'away' | 'refused'): void {
     this.#setState(state);
     this.#refusalCount = state === 'refused' ? this.#refusalCount + 1 : 0;
-    // If the token is refused several times in a row, it will not become valid.
-    if (this.#refusalCount > retryDelaysMs.length) return;
+    // If the page's token is refused several times in a row, it will not become valid, so stop trying.
+    if (this.#refusalCount > maxRetriesAfterRefusal) return;
     const delayMs = retryDelaysMs[Math.min(this.#failedAttempts, retryDelaysMs.length - 1)];
     this.#failedAttempts += 1;
-    this.#retryTimer = setTimeout(() => void this.#open(), delayMs);
+    this.#retryTimer = setTimeout(() => void this.#connect(), delayMs);
   }
 
   #setState(state: ConnectionState): void {
     this.#state = state;
-    const waiting = this.#waitingCalls;
+    const waitingCalls = this.#waitingCalls;
     this.#waitingCalls = [];
-    for (const resume of waiting) resume();
+    for (const resume of waitingCalls) resume();
   }
 }

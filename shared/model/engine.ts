@@ -1,24 +1,29 @@
-/** The state of the container engine. Each failure has a reason and a fix. */
+/** The state of an engine. Each failure has a reason and a fix. */
 export interface EngineHealth {
   /**
-   * `looking`: the first search is running. `missing`: no socket found. `denied`: no permission. `stopped`: the
-   * socket exists, but nothing responds.
+   * Whether the engine is usable.
+   * - `looking`: the first search for it is still running.
+   * - `missing`: no socket was found.
+   * - `denied`: this user may not use the socket.
+   * - `stopped`: the socket exists, but nothing responds.
    */
   readonly state: 'looking' | 'ready' | 'missing' | 'denied' | 'stopped';
-  /** `docker` or `podman`. Null if none was found. */
+  /** The kind of engine: `docker`, `podman`, `vm` or `incus`. Null if none was found. */
   readonly engine: string | null;
   readonly version: string | null;
   readonly apiVersion: string | null;
   readonly cores: number | null;
   readonly memoryMiB: number | null;
-  /** Set if the engine runs containers with an AppArmor profile. The privileges of a recipe list the exceptions. */
+  /**
+   * Set if the engine runs containers with an AppArmor profile. A recipe's privileges say whether its nodes are exempt.
+   */
   readonly appArmor?: true;
-  /** What was tried, one line each, e.g. `/var/run/docker.sock: no such file`. */
+  /** The addresses that were tried, each with its result, e.g. `/var/run/docker.sock: no such file`. */
   readonly tried: readonly string[];
   readonly message: string;
   /** A command that fixes the problem. Empty if there is none. */
   readonly fix: string;
-  /** Known problems for labs although the engine responds. Missing if there are none. */
+  /** Problems that can hinder labs even though the engine responds. Missing if there are none. */
   readonly notes?: readonly EngineNote[];
 }
 
@@ -29,14 +34,14 @@ export interface EngineNote {
   readonly fix: string;
 }
 
-/** An engine target: a container engine on which labs can run. */
+/** An engine target: one place where labs can run. */
 export interface EngineTargetInfo {
   /** What `--on` takes, e.g. `docker`, `podman` or the name of a Docker context. */
   readonly name: string;
   /** The name to display, e.g. `Docker`. */
   readonly title: string;
-  /** Whether labs run there if nothing else is chosen. */
+  /** Whether labs run on this target unless another is chosen. */
   readonly isDefault: boolean;
-  /** Only set if it was requested. */
+  /** Only set if the caller has asked for the health of the targets. */
   readonly health?: EngineHealth;
 }

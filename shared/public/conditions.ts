@@ -4,9 +4,9 @@ import type { Entity } from './lab.ts';
 import type { LabLink } from './link.ts';
 
 /**
- * The data against which the conditions of walkthroughs and of `quorate wait` are evaluated: the lab as `inspect`
- * prints it, with three simplifications. Each database has its `quorum`, `entities` is the list itself, and `links` has
- * the faults of all networks.
+ * The data against which the conditions of walkthroughs and of `quorate wait` are evaluated. It is the lab as `inspect`
+ * prints it, with three differences: each database has its `quorum`, `entities` is a plain list, and `links` has the
+ * faults of all networks.
  */
 export interface LabFacts extends Omit<Lab, 'databases' | 'entities'> {
   readonly databases: readonly (Database & { readonly quorum: Quorum })[];
@@ -17,11 +17,11 @@ export interface LabFacts extends Omit<Lab, 'databases' | 'entities'> {
 /** The quorum of one database, calculated from the responses of its replicas. */
 export interface Quorum {
   /**
-   * The state of the database. In a database without votes, `quorum` means that one replica is active, `no-leader` that
-   * none is, and `split` that several are.
+   * The state of the database. In a database without elections, `quorum` means that exactly one replica accepts writes,
+   * `no-leader` that none does, and `split` that several do.
    */
   readonly state: 'quorum' | 'no-leader' | 'lost' | 'split' | 'unknown';
-  /** Whether the database has votes. If not, `voters` and `needed` are 0. */
+  /** Whether the database elects its leader by a majority. If not, `voters` and `needed` are 0. */
   readonly votes: boolean;
   /** Number of servers with a vote. 0 while unknown. */
   readonly voters: number;
@@ -29,13 +29,13 @@ export interface Quorum {
   readonly needed: number;
   /** Number of voters that respond, are connected to each other, and are not impaired. */
   readonly answering: number;
-  /** How many nodes this database can lose, whichever they are, and keep its quorum and its writes. */
+  /** How many nodes can fail at once, whichever they are, while this database keeps its quorum and accepts writes. */
   readonly canLose: number;
   /** The leader. If several nodes claim to lead, the one with the newest term. */
   readonly leader: string | null;
-  /** The nodes that accept writes: the leader, or all active replicas. */
+  /** The nodes that accept writes: the leader or, in a database without elections, all primaries. */
   readonly leaders: readonly string[];
-  /** The nodes with a vote or, in a database without votes, those with a replica. */
+  /** The nodes with a vote or, in a database without elections, those with a replica. */
   readonly members: readonly string[];
   /** The newest term of all voters. */
   readonly term: number | null;

@@ -1,7 +1,7 @@
 import type { Millis } from './common.ts';
 import type { Failure } from './error.ts';
 
-/** A change of a lab, with its steps. */
+/** One change of a lab, with its steps. */
 export interface Run {
   readonly id: string;
   readonly lab: string;
@@ -12,10 +12,10 @@ export interface Run {
   readonly startedAt: Millis;
   readonly endedAt: Millis | null;
   readonly steps: readonly Step[];
-  /** Set if its next steps depend on results, so their number is not known. */
+  /** Set if the run adds steps as it goes, so that their number is not known in advance. */
   readonly addsSteps?: true;
   readonly error?: Failure;
-  /** Number of objects that this run has created. Cancelling removes them. */
+  /** How many objects this run has created. Cancelling the run removes them. */
   readonly made: { readonly containers: number; readonly networks: number };
   readonly receipt?: Receipt;
 }
@@ -36,8 +36,10 @@ export type RunKind =
   | 'destroy';
 
 /**
- * `failed`: waits until the user chooses to retry, keep or undo it. `kept`: failed, and nothing was removed.
- * `undone`: failed or cancelled, and everything it had created was removed.
+ * The state of a run.
+ * - `failed`: the run waits until the user chooses to retry, keep or undo it.
+ * - `kept`: the run has failed, and what it had created was kept.
+ * - `undone`: the run has failed or was cancelled, and what it had created was removed.
  */
 export type RunState = 'running' | 'failed' | 'undoing' | 'done' | 'kept' | 'undone' | 'cancelled';
 
@@ -49,22 +51,22 @@ export interface Step {
   /** Unique in the run. */
   readonly id: string;
   readonly title: string;
-  /** `engine`, a node name, or `all`. */
+  /** Where the step runs: the name of a node, `all` for several nodes, or `engine`. */
   readonly on: string;
   readonly state: StepState;
   readonly startedAt: Millis | null;
   readonly endedAt: Millis | null;
   readonly commands: readonly Command[];
-  /** What a waiting step is still missing, or a remark, e.g. `3 nodes at once`. */
+  /** What a waiting step is still missing, or a remark such as `3 nodes at once`, or the step's result. */
   readonly note: string;
-  /** Set if `note` is what the step found out, e.g. which node took over a role. */
+  /** Set if `note` is the step's result, e.g. which node took over a role. */
   readonly hasResult?: true;
   readonly error?: Failure;
 }
 
 /** One command of a step. Secrets are masked. */
 export interface Command {
-  /** `engine`, or the node that it runs on. */
+  /** Where the command runs: the name of a node, or `engine`. */
   readonly on: string;
   /** The command line, e.g. `microovn cluster join eyJzZWNyZXQiOi…`. */
   readonly line: string;
@@ -85,10 +87,11 @@ export interface Receipt {
   readonly keptSnapshots?: readonly string[];
   /** Number of terminals that were closed. */
   readonly closedTerminals: number;
+  /** How long the removal took, in milliseconds. */
   readonly ms: number;
 }
 
-/** An object of the engine. */
+/** A container, network, volume or snapshot of a lab. */
 export interface RemovedThing {
   readonly kind: 'container' | 'network' | 'volume' | 'snapshot';
   readonly name: string;

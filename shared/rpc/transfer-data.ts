@@ -14,9 +14,9 @@ export interface DataSource {
 
 /** A file or a folder in a {@link DataSource}. */
 export interface DataEntry {
-  /** Empty, or with a leading slash. */
+  /** The path relative to the source, with a leading slash. Empty for the source itself. */
   readonly path: string;
-  /** 0 if it is not known, as for a pipe. */
+  /** The file's size, or 0 if it is not known, as for a pipe. */
   readonly bytes: number;
   /** Reads the file as Base64, in parts of at most `uploadLimits.chunkBytes`. Null for a folder. */
   readonly read: (() => AsyncIterable<string> | Iterable<string>) | null;
@@ -32,73 +32,82 @@ export interface TransferContext {
 }
 
 /**
- * Streams files into a lab, where its product checks them without changing the lab's data. Then calls `use` with the
- * preview of the load.
- * @param use also gets the id for `data.load`. The files are discarded when `use` has finished, or later if a load
- *   still needs them
+ * Streams files into a lab, where its product checks them without changing the lab's data. Then calls `onPreview` with
+ * the preview of the load, and the id to pass to `data.load`. The files are discarded when `onPreview` has finished, or
+ * later if a load still needs them.
  * @throws LabError
  */
 export function withCheckedFiles<T>(
   context: TransferContext,
-  { lab, add, sources }: { readonly lab: string; readonly add: boolean; readonly sources: readonly DataSource[] },
-  use: (preview: DataPreview, id: string) => Promise<T>,
+  {
+    lab,
+    add: addsToExistingData,
+    sources,
+  }: { readonly lab: string; readonly add: boolean; readonly sources: readonly DataSource[] },
+  onPreview: (preview: DataPreview, id: string) => Promise<T>,
 ): Promise<T> {
   const { client, signal, onProgress } = context;
-  const inputs = sources.map(({ name, entries }) => ({ name, isFolder: entries[0]?.read === null }));
-  const bytes = sources.flatMap(({ entries }) => entries).reduce((sum, entry) => sum + entry.bytes, 0);
-  return withTransfer(context, { lab, inputs, bytes, add }, async (id) => {
+  const isFolder = (entry: DataEntry | undefined) => entry?.read === null;
+  const inputs = sources.map(({ name, entries }) => ({ name, isFolder: isFolder(entries[0]) }));
+  const totalBytes = sources.flatMap(({ entries }) => entries).reduce((sum, entry) => sum + entry.bytes, 0);
+  return withTransfer(context, { lab, inputs, bytes: totalBytes, add: addsToExistingData }, async (id) => {
     let sentBytes = 0;
     for (const [index, { name, entries }] of sources.entries())
       for (const { path, read } of entries) {
         // In the node, each source is named after its index. A write with `entry` begins a file or folder, and later
-        // writes append to it.
+        // writes append to that file.
         const entry = { path: `${index}${path}`, isFolder: read === null };
         await client.call('data.write', { id, entry, base64: '' }, signal);
         for await (const base64 of read?.() ?? []) {
           await client.call('data.write', { id, base64 }, signal);
-          sentBytes += decodedLength(base64);
+          sentBytes += countDecodedBytes(base64);
           // The total is too low if a source has an unknown size.
-          const ofTotal = sentBytes > bytes ? '' : ` of ${formatDiskSize(bytes)}`;
+          const ofTotal = sentBytes > totalBytes ? '' : ` of ${formatDiskSize(totalBytes)}`;
           onProgress?.(`Sending ${name}: ${formatDiskSize(sentBytes)}${ofTotal}`);
         }
       }
-    return use(await client.call('data.preview', { id }, signal), id);
+    return onPreview(await client.call('data.preview', { id }, signal), id);
   });
 }
 
-/** Streams the data of a lab. @param write gets the file as parts in Base64 @throws LabError */
+/**
+ * Streams the data of a lab into a file.
+ * @param writeFile gets the file's content as parts in Base64
+ * @throws LabError
+ */
 export function saveLabData(
   context: TransferContext,
   lab: string,
-  write: (parts: AsyncIterable<string>) => Promise<void>,
+  writeFile: (parts: AsyncIterable<string>) => Promise<void>,
 ): Promise<SavedData> {
   const { client, signal, onProgress } = context;
-  async function* parts(id: string): AsyncGenerator<string> {
-    for (let received = 0; ;) {
+  async function* readParts(id: string): AsyncGenerator<string> {
+    for (let receivedBytes = 0; ;) {
       const { base64 } = await client.call('data.read', { id }, signal);
       if (base64 === null) return;
-      received += decodedLength(base64);
-      onProgress?.(`Writing the file: ${formatDiskSize(received)}`);
+      receivedBytes += countDecodedBytes(base64);
+      onProgress?.(`Writing the file: ${formatDiskSize(receivedBytes)}`);
       yield base64;
     }
   }
+  // A transfer without inputs is a save.
   return withTransfer(context, { lab, inputs: [], bytes: 0, add: false }, async (id) => {
     const saved = await client.call('data.save', { id }, signal);
-    await write(parts(id));
+    await writeFile(readParts(id));
     return saved;
   });
 }
 
-/** Opens a transfer in the backend, reports its progress while `use` runs, and always closes it. */
+/** Opens a transfer in the backend, reports its progress while `work` runs, and always closes it. */
 async function withTransfer<T>(
   { client, signal, onProgress, onCleanupError }: TransferContext,
   request: DataRequest,
-  use: (id: string) => Promise<T>,
+  work: (id: string) => Promise<T>,
 ): Promise<T> {
   const { id } = await client.call('data.open', request, signal);
   const unsubscribe = client.subscribe('dataProgress', { id }, (text) => text !== null && onProgress?.(text));
   try {
-    return await use(id);
+    return await work(id);
   } finally {
     unsubscribe();
     await client.call('data.close', { id }).catch(onCleanupError);
@@ -106,7 +115,7 @@ async function withTransfer<T>(
 }
 
 /** Returns the number of bytes that a Base64 text encodes. */
-function decodedLength(base64: string): number {
+function countDecodedBytes(base64: string): number {
   let paddingLength = 0;
   if (base64.endsWith('==')) paddingLength = 2;
   else if (base64.endsWith('=')) paddingLength = 1;

@@ -15,8 +15,8 @@ import { withApproval, type ApprovalOptions } from '../recipes/approve.ts';
 import { resolveNodeArgument } from '../nodes/find-node.ts';
 import { findLabRecipe } from '../../core/recipes/catalogue.ts';
 
-/** The result that is printed for a node after each action. */
-const actionResults: Readonly<Record<NodeAction, string>> = {
+/** The result that is printed for a node after each node action. */
+const resultTexts: Readonly<Record<NodeAction, string>> = {
   stop: 'stopped',
   start: 'started',
   restart: 'restarted',
@@ -31,43 +31,44 @@ const actionResults: Readonly<Record<NodeAction, string>> = {
 const hasManualPromotion = ({ actions }: RecipeInfo) => actions.some(({ promotes }) => promotes !== undefined);
 
 /**
- * Runs a node command (`quorate stop`, `kill`, `pause`, `start` and so on) on one node, or on all nodes of the lab at
- * once if none is named. Warns first if the command would cause a split brain, and then prints one result per node.
+ * Runs a node action (`quorate stop`, `kill`, `pause`, `start` and so on) on one node, or on all nodes of the lab at
+ * once if none is named. Warns first if the action would cause a split brain, and then prints one result per node.
  */
 export async function runNodeActionCommand(
   cli: CliContext,
-  action: NodeAction,
+  nodeAction: NodeAction,
   lab: string,
   nodeArg: string | undefined,
   options: { readonly force?: true } = {},
 ): Promise<void> {
   await requireEngine(cli);
   const rethrowWithHint = (error: unknown): never => {
-    throw action === 'reconnect' && nodeArg !== undefined ? withSnapshotHint(error, lab, nodeArg) : error;
+    throw nodeAction === 'reconnect' && nodeArg !== undefined ? withSnapshotHint(error, lab, nodeArg) : error;
   };
   const node = await resolveNodeArgument(cli, lab, nodeArg).catch(rethrowWithHint);
-  const nodes = node === undefined ? await listLabNodeNames(cli, lab) : [node];
+  const nodeNames = node === undefined ? await listLabNodeNames(cli, lab) : [node];
   // The nodes' states before the action. Only the text output needs them.
-  const labNodes = cli.json ? [] : (await cli.engine.list(lab)).nodes;
-  const nodesBefore = labNodes.filter((labNode) => nodes.includes(labNode.node));
-  await warnOfSecondPrimary(cli, action, lab, nodes);
+  const labNodesBefore = cli.json ? [] : (await cli.engine.list(lab)).nodes;
+  const nodesBefore = labNodesBefore.filter((labNode) => nodeNames.includes(labNode.node));
+  await warnOfSecondPrimary(cli, nodeAction, lab, nodeNames);
   const forceField = options.force === true ? { force: true } : {};
-  const isLabWideAction = node === undefined && (action === 'stop' || action === 'start' || action === 'restart');
-  if (isLabWideAction) await cli.client.call('lab.act', { lab, action, ...forceField });
+  const isLabWideAction =
+    node === undefined && (nodeAction === 'stop' || nodeAction === 'start' || nodeAction === 'restart');
+  if (isLabWideAction) await cli.client.call('lab.act', { lab, action: nodeAction, ...forceField });
   else
     await waitForAll(
-      nodes.map((name) => cli.client.call('node.act', { lab, node: name, action, ...forceField })),
+      nodeNames.map((name) => cli.client.call('node.act', { lab, node: name, action: nodeAction, ...forceField })),
     ).catch(rethrowWithHint);
   const describeResult = (name: string) =>
     describeNoChange(
-      action,
+      nodeAction,
       nodesBefore.find((labNode) => labNode.node === name),
-    ) ?? actionResults[action];
-  // `toReleasedVerb` returns the action's name in the JSON output, which calls `reconnect` `restore`.
-  printResult(cli, 'node-change', { lab, nodes, action: toReleasedVerb(action) }, () =>
-    nodes.map((name) => `${lab} ${name}: ${describeResult(name)}`),
+    ) ?? resultTexts[nodeAction];
+  // The JSON output uses the older name `restore` for `reconnect`.
+  printResult(cli, 'node-change', { lab, nodes: nodeNames, action: toReleasedVerb(nodeAction) }, () =>
+    nodeNames.map((name) => `${lab} ${name}: ${describeResult(name)}`),
   );
-  if (action !== 'start' && action !== 'restart') return;
+  if (nodeAction !== 'start' && nodeAction !== 'restart') return;
   // Starting a node does not undo a cut. A node in the state `created` has never run, so it does not count as cut.
   const disconnectedNodes = nodesBefore.filter((labNode) => labNode.state !== 'created' && isNodeDisconnected(labNode));
   for (const { node: name } of disconnectedNodes)
@@ -75,14 +76,14 @@ export async function runNodeActionCommand(
 }
 
 /** Returns the result to print if the node was already in the state that the action leads to, otherwise null. */
-function describeNoChange(action: NodeAction, before: FoundNode | undefined): string | null {
-  if (before === undefined) return null;
-  if (action === 'start' && before.state === 'running') return 'was already running';
-  if (action === 'pause' && before.state === 'paused') return 'was already paused';
-  if (action === 'resume' && before.state === 'running') return 'was not paused';
-  if (action === 'reconnect' && before.state === 'running' && !isNodeDisconnected(before))
+function describeNoChange(nodeAction: NodeAction, nodeBefore: FoundNode | undefined): string | null {
+  if (nodeBefore === undefined) return null;
+  if (nodeAction === 'start' && nodeBefore.state === 'running') return 'was already running';
+  if (nodeAction === 'pause' && nodeBefore.state === 'paused') return 'was already paused';
+  if (nodeAction === 'resume' && nodeBefore.state === 'running') return 'was not paused';
+  if (nodeAction === 'reconnect' && nodeBefore.state === 'running' && !isNodeDisconnected(nodeBefore))
     return 'was not disconnected';
-  return (action === 'kill' || action === 'stop') && before.state === 'stopped' ? 'was not running' : null;
+  return (nodeAction === 'kill' || nodeAction === 'stop') && nodeBefore.state === 'stopped' ? 'was not running' : null;
 }
 
 /**
@@ -103,7 +104,6 @@ export async function addMember(
 ): Promise<void> {
   await requireEngine(cli);
   const { runId, node } = await withApproval(cli, options, () => cli.client.call('member.add', { lab }));
-  // `keep` leaves a failed run as it is, rather than undoing it. `lines` would make `--json` print the run's events.
   await followRun(cli, runId, { keep: options.keep === true, lines: false });
   printResult(cli, 'member', { lab, node }, () => [`${lab} ${node}: added`]);
 }
@@ -146,8 +146,8 @@ export async function replaceMember(
 }
 
 /**
- * Runs `quorate finish`: completes a partly deployed lab, and runs the remaining actions of its lab file's `then:`
- * list. A lab that an interrupted recipe test has left behind is destroyed instead.
+ * Runs `quorate finish`: completes a partly deployed lab, and runs its remaining follow-ups. A lab that an interrupted
+ * recipe test has left behind is destroyed instead.
  * @throws LabError 'input/invalid' with field `from` if the user has to say where to continue
  */
 export async function runFinishCommand(
@@ -156,8 +156,8 @@ export async function runFinishCommand(
   options: ApprovalOptions & { readonly from?: string } = {},
 ): Promise<void> {
   await requireEngine(cli);
-  const from = options.from === undefined ? {} : { from: parseFromOption(options.from) };
-  const { runId } = await withApproval(cli, options, () => cli.client.call('lab.finish', { lab, ...from }));
+  const fromField = options.from === undefined ? {} : { from: parseFromOption(options.from) };
+  const { runId } = await withApproval(cli, options, () => cli.client.call('lab.finish', { lab, ...fromField }));
   const { kind } = await followRun(cli, runId, { keep: true, lines: true });
   if (!cli.json)
     printNote(cli, kind === 'destroy' ? `${lab} was left by a recipe test, and is removed.` : `${lab} is complete.`);
@@ -180,35 +180,34 @@ export async function listLabNodeNames(cli: CliContext, lab: string): Promise<st
 }
 
 /**
- * Prints a warning if the action would bring back an old primary beside the current primary. The command neither
- * prompts nor refuses, because scripts cause split brain on purpose.
+ * Prints a warning if a node action would bring back an old primary beside the current primary. It neither prompts nor
+ * refuses, because scripts cause split brain on purpose.
  */
 export async function warnOfSecondPrimary(
   cli: CliContext,
-  action: NodeAction,
+  nodeAction: NodeAction,
   lab: string,
-  nodes: readonly string[],
+  nodeNames: readonly string[],
 ): Promise<void> {
   // Only an action that brings a node back, such as `start`, can cause a second primary.
-  if (!isReturnAction(action)) return;
-  const labObjects = await cli.engine.list(lab);
-  const isDownOrDisconnected = labObjects.nodes.some(
-    (labNode) => nodes.includes(labNode.node) && (labNode.state !== 'running' || isNodeDisconnected(labNode)),
+  if (!isReturnAction(nodeAction)) return;
+  const labResources = await cli.engine.list(lab);
+  const isDownOrDisconnected = labResources.nodes.some(
+    (labNode) => nodeNames.includes(labNode.node) && (labNode.state !== 'running' || isNodeDisconnected(labNode)),
   );
   // For nodes that are already up and connected, only a restart changes anything.
-  if (!isDownOrDisconnected && action !== 'restart') return;
-  const recipeInfo = findLabRecipe(cli.recipes, readRequestOrGuess(lab, labObjects), labObjects)?.info;
+  if (!isDownOrDisconnected && nodeAction !== 'restart') return;
+  const recipeInfo = findLabRecipe(cli.recipes, readRequestOrGuess(lab, labResources), labResources)?.info;
   // Inspecting a lab takes longer than starting a node, so skip it for recipes that have no manual promotion.
   if (recipeInfo === undefined || !hasManualPromotion(recipeInfo)) return;
   try {
     const view = await cli.client.call('lab.inspect', { lab, usage: false, warnings: false }, cli.signal);
-    const risk = findSecondPrimaryRisk(view, action, nodes, recipeInfo.actions);
+    const risk = findSecondPrimaryRisk(view, nodeAction, nodeNames, recipeInfo.actions);
     if (risk === null) return;
     printNote(cli, `warning: ${risk.caution}`);
     const repairAction = recipeInfo.actions.find(({ repairs }) => repairs === 'old primary')?.id;
-    // The repair is only suggested if there is exactly one old primary.
-    const [node, secondOldPrimary] = risk.nodes;
-    if (repairAction !== undefined && node !== undefined && secondOldPrimary === undefined)
+    const node = risk.nodes.length === 1 ? risk.nodes[0] : undefined;
+    if (repairAction !== undefined && node !== undefined)
       printNote(cli, `To end the split: ${quoteRemedy(lab, { do: 'action', action: repairAction, node })}`);
   } catch (thrown) {
     const { code, message } = toWireError(thrown);

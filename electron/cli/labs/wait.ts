@@ -17,7 +17,7 @@ export interface WaitOptions {
 
 /**
  * Runs `quorate wait`: waits until a lab is healthy, or fulfils a condition in the syntax that walkthroughs use.
- * @throws LabError 'step/timeout' with what was last seen, 'input/*', 'engine/*', 'cancelled'
+ * @throws LabError 'step/timeout' with the last reason why the goal was unmet, 'input/*', 'engine/*', 'cancelled'
  */
 export async function runWaitCommand(cli: CliContext, lab: string, options: WaitOptions): Promise<void> {
   const goal = parseWaitGoal(options.for ?? [], cli.recipes);
@@ -33,74 +33,83 @@ export async function runWaitCommand(cli: CliContext, lab: string, options: Wait
   const warning = checkWaitGoal(goal, initialView, cli.recipes);
   if (warning !== null) printNote(cli, `warning: ${warning}`);
 
-  let lastSeen = 'Nothing has responded yet.';
+  let lastUnmetReason = 'Nothing has responded yet.';
   const deadline = new AbortController();
-  const timer = timeoutSeconds === 0 ? undefined : setTimeout(() => deadline.abort(), timeoutSeconds * 1000);
+  const checksOnlyOnce = timeoutSeconds === 0;
+  const timer = checksOnlyOnce ? undefined : setTimeout(() => deadline.abort(), timeoutSeconds * 1000);
   const control: WaitControl = {
     signal: AbortSignal.any([cli.signal, deadline.signal]),
-    once: timeoutSeconds === 0,
-    onUnmet: (reason) => (lastSeen = reason),
+    once: checksOnlyOnce,
+    onUnmet: (reason) => (lastUnmetReason = reason),
   };
   const goalText = goal.kind === 'healthy' ? 'be healthy' : `fulfil \`${goal.text}\``;
   let view: LabView | null = null;
-  let isDone = false;
+  let isGoalReached = false;
   try {
-    if (goal.kind === 'command') isDone = await retryCommandUntilSuccess(cli, lab, goal, control);
+    if (goal.kind === 'command') isGoalReached = await retryCommandUntilSuccess(cli, lab, goal, control);
     else {
-      view = await watchUntilDone(cli, lab, goal, control);
-      isDone = view !== null;
+      view = await watchUntilGoalReached(cli, lab, goal, control);
+      isGoalReached = view !== null;
     }
   } catch (error) {
     if (cli.signal.aborted) throw new LabError('cancelled', 'Cancelled.');
-    // A timeout is reported below, since `isDone` is still false.
+    // A timeout is reported below, since `isGoalReached` is still false.
     if (!deadline.signal.aborted) throw error;
   } finally {
     clearTimeout(timer);
   }
-  if (!isDone)
+  if (!isGoalReached)
     throw new LabError(
       'step/timeout',
-      `Timed out after ${timeoutSeconds} s while waiting for ${lab} to ${goalText}. Last seen: ${lastSeen}`,
+      `Timed out after ${timeoutSeconds} s while waiting for ${lab} to ${goalText}. Last seen: ${lastUnmetReason}`,
       {
         fix: `See what is wrong: \`quorate inspect ${lab}\``,
       },
     );
   // Rounded to a tenth of a second.
-  const seconds = Math.round((performance.now() - startedAt) / 100) / 10;
-  const result = { lab, for: goal.text, seconds, ...(view === null ? {} : { verdict: summariseVerdict(view) }) };
-  printResult(cli, 'wait', result, () => [`${lab}: ${goal.text}, after ${seconds} s`]);
+  const elapsedSeconds = Math.round((performance.now() - startedAt) / 100) / 10;
+  const result = {
+    lab,
+    for: goal.text,
+    seconds: elapsedSeconds,
+    ...(view === null ? {} : { verdict: summariseVerdict(view) }),
+  };
+  printResult(cli, 'wait', result, () => [`${lab}: ${goal.text}, after ${elapsedSeconds} s`]);
 }
 
 /**
- * Observes the lab until it reaches the goal, and returns that view. Returns null if only one check was requested and
- * that check failed.
- * The loop alternates between two steps:
+ * Observes the lab until it reaches the goal, and returns that view. Returns null if it may check only once, and the
+ * goal is not reached. The loop alternates between two steps:
  * 1. Inspect the lab. This result is authoritative.
  * 2. Wait for the subscription to publish a view that reaches the goal. If the goal depends on warnings, the next
  *    inspection must confirm that view.
  */
-async function watchUntilDone(cli: CliContext, lab: string, goal: ViewGoal, { signal, once, onUnmet }: WaitControl) {
-  const checkAndReportGoal = (view: LabView) => {
-    const why = explainUnmetGoal(goal, view);
-    if (why !== null) onUnmet(why);
-    return why === null;
+async function watchUntilGoalReached(
+  cli: CliContext,
+  lab: string,
+  goal: ViewGoal,
+  { signal, once, onUnmet }: WaitControl,
+) {
+  const reachesGoalOrReport = (view: LabView) => {
+    const unmetReason = explainUnmetGoal(goal, view);
+    if (unmetReason !== null) onUnmet(unmetReason);
+    return unmetReason === null;
   };
-  // `lab.inspect` waits for a settled view. A lab's first views can miss leaders that exist, and warnings that are
-  // about to appear.
+  // `lab.inspect` waits until the view is settled, whereas a lab's first published views can lack leaders and warnings.
   const inspectLab = () => cli.client.call('lab.inspect', { lab, usage: false }, signal);
   const dependsOnWarnings = goal.kind === 'healthy' || ['warnings', 'verdict'].includes(goal.path[0]?.name ?? '');
   let newestView: LabView | null = null;
-  let onReached: (view: LabView) => void = () => {};
+  let onViewAtGoal: (view: LabView) => void = () => {};
   let unsubscribe = () => {};
   // Subscribes to the lab's views, and rejects on abort or when the subscription ends.
   const rejectionOnAbortOrEnd = new Promise<never>((_, reject) => {
     signal.addEventListener('abort', () => reject(new LabError('cancelled', 'Cancelled.')), { once: true });
     const onView = (view: LabView) => {
       newestView = view;
-      if (!checkAndReportGoal(view)) return;
+      if (!reachesGoalOrReport(view)) return;
       // This reason is shown if the timeout comes before the view is confirmed.
       onUnmet('The condition seemed to hold, but not all checks had finished.');
-      onReached(view);
+      onViewAtGoal(view);
     };
     unsubscribe = cli.client.subscribe('lab', { lab }, onView, (error) =>
       reject(fromWireError(error ?? { code: 'input/unknown', message: `${lab} was destroyed.` })),
@@ -109,18 +118,18 @@ async function watchUntilDone(cli: CliContext, lab: string, goal: ViewGoal, { si
   try {
     for (;;) {
       const inspectedView = await Promise.race([inspectLab(), rejectionOnAbortOrEnd]);
-      if (checkAndReportGoal(inspectedView)) return inspectedView;
+      if (reachesGoalOrReport(inspectedView)) return inspectedView;
       if (once) return null;
-      // Inspect again, because the goal can be reached without a new view being published, when the last check
-      // finishes.
+      // Some warnings were still undecided, so inspect again at once. The subscription would publish no new view if
+      // they turn out not to apply.
       if (inspectedView.unsettled === true && dependsOnWarnings) continue;
-      const nextReachingView = new Promise<LabView>((resolve) => {
-        onReached = resolve;
+      const nextViewAtGoal = new Promise<LabView>((resolve) => {
+        onViewAtGoal = resolve;
         // A view that reaches the goal may have arrived while `lab.inspect` was in flight.
-        if (newestView !== null && newestView.at > inspectedView.at && checkAndReportGoal(newestView))
+        if (newestView !== null && newestView.at > inspectedView.at && reachesGoalOrReport(newestView))
           resolve(newestView);
       });
-      const publishedView = await Promise.race([nextReachingView, rejectionOnAbortOrEnd]);
+      const publishedView = await Promise.race([nextViewAtGoal, rejectionOnAbortOrEnd]);
       if (!dependsOnWarnings) return publishedView;
     }
   } finally {

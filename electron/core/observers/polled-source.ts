@@ -7,21 +7,21 @@ const slowResponseMs = 10_000;
 /**
  * The base class for sources that poll a server in a node. A subclass starts the loop by calling `poll`. Each round
  * runs `pollOnce`, then `afterPoll`, and then waits for `getPollIntervalMs`. There is at most one poll at a time, and
- * none while the source is frozen (its node is paused) or closed.
+ * none while the node is paused or the source is closed.
  */
 export abstract class PolledSource {
   #answers = false;
   #hasPolled = false;
   #isPolling = false;
-  #frozen = false;
-  #closed = false;
-  #lastAnswerAt: Millis | null = null;
+  #isPaused = false;
+  #isClosed = false;
+  #lastResponseAt: Millis | null = null;
   #stopTimer: () => void = () => {};
   #lastResultJson: string | null = null;
-  readonly #openedAt: Millis;
+  readonly #createdAt: Millis;
 
   constructor(private readonly now: () => Millis) {
-    this.#openedAt = now();
+    this.#createdAt = now();
   }
 
   get answers(): boolean {
@@ -33,34 +33,37 @@ export abstract class PolledSource {
     return !this.#hasPolled;
   }
 
-  /** True once callers that wait for a complete view need not wait for this source. */
+  /**
+   * True once the initial poll has finished, so that a caller who waits for a complete view need not wait for this
+   * source.
+   */
   get settled(): boolean {
     return !this.asking;
   }
 
-  /** When the server last responded; kept while it does not respond. */
+  /** When the server last responded, or null if it never has. */
   get lastAnswerAt(): Millis | null {
-    return this.#lastAnswerAt;
+    return this.#lastResponseAt;
   }
 
   /**
-   * Called when the engine has paused or resumed the node. Polling stops meanwhile, or the node would receive all
+   * Called when the engine has paused or resumed the node. A paused node is not polled, because it would receive all
    * requests at once when it is resumed.
    */
-  freeze(frozen: boolean): void {
-    if (frozen === this.#frozen) return;
-    this.#frozen = frozen;
+  freeze(isPaused: boolean): void {
+    if (isPaused === this.#isPaused) return;
+    this.#isPaused = isPaused;
     this.#stopTimer();
-    if (frozen) {
+    if (isPaused) {
       this.#answers = false;
-      // Views show the server as unresponsive from here on, so the next result is a change in any case.
+      // Views show the server as unresponsive from here on, so the next result must count as a change.
       this.#lastResultJson = null;
     } else void this.poll();
   }
 
   /** Called when the node has stopped, or was replaced. The last known values are kept. */
   close(): void {
-    this.#closed = true;
+    this.#isClosed = true;
     this.#answers = false;
     this.#stopTimer();
   }
@@ -78,20 +81,20 @@ export abstract class PolledSource {
   protected abstract afterPoll(): void;
 
   protected get closed(): boolean {
-    return this.#closed;
+    return this.#isClosed;
   }
 
-  /** Neither paused nor closed. */
+  /** Whether the node is not paused and the source is not closed. */
   protected get open(): boolean {
-    return !this.#frozen && !this.#closed;
+    return !this.#isPaused && !this.#isClosed;
   }
 
   /**
    * True if the server does not respond, but may merely be slow: less than `slowResponseMs` has passed since its last
-   * response, or since the source was opened.
+   * response, or since the source was created.
    */
   protected get mayBeSlow(): boolean {
-    const unresponsiveSince = this.#lastAnswerAt ?? this.#openedAt;
+    const unresponsiveSince = this.#lastResponseAt ?? this.#createdAt;
     return this.open && !this.#answers && this.now() - unresponsiveSince < slowResponseMs;
   }
 
@@ -102,16 +105,16 @@ export abstract class PolledSource {
 
   /** Whether these values differ from those of the last call, compared as JSON. */
   protected hasResultChanged(...values: readonly unknown[]): boolean {
-    const before = this.#lastResultJson;
+    const previousJson = this.#lastResultJson;
     this.#lastResultJson = JSON.stringify(values);
-    return this.#lastResultJson !== before;
+    return this.#lastResultJson !== previousJson;
   }
 
   /** Records that the server has responded. */
   protected recordResponse(): void {
     // A response that arrives after the node was paused or stopped does not mean that the server responds now.
     this.#answers = this.open;
-    this.#lastAnswerAt = this.now();
+    this.#lastResponseAt = this.now();
   }
 
   /** Records that the server has not responded. */

@@ -6,21 +6,17 @@ import type { Quorum } from '../../../shared/model/quorum.ts';
 import { plural } from '../../../shared/text/sentences.ts';
 import { getQuorumAfterLeave } from '../../../shared/verdict/resizing.ts';
 
-/**
- * A wait condition, like the other `check…` functions here: returns what is still missing as text, or null once it is
- * met. This one is met when exactly one responding server is the leader.
- */
+/** Describes what is wrong, or returns null if exactly one responding server is the leader. */
 export function checkSingleLeader(database: DatabaseView): string | null {
-  const leading = database.replicas.filter((replica) => replica.answers && replica.leads === true);
-  if (leading.length === 1) return null;
-  return leading.length === 0
+  const leaders = database.replicas.filter((replica) => replica.answers && replica.leads === true);
+  if (leaders.length === 1) return null;
+  return leaders.length === 0
     ? `${database.short} has no leader yet`
-    : `${database.short}: ${leading.map(({ node }) => node).join(' and ')} both claim to lead`;
+    : `${database.short}: ${leaders.map(({ node }) => node).join(' and ')} both claim to lead`;
 }
 
 /**
- * Wait condition: returns null once no database lists the node as a member and each has a leader, otherwise what is
- * missing.
+ * Describes what is still missing, or returns null once no database lists the node as a member and each has a leader.
  */
 export function checkVoterRemoved(view: LabView, node: string): string | null {
   for (const database of view.databases) {
@@ -31,18 +27,18 @@ export function checkVoterRemoved(view: LabView, node: string): string | null {
   return null;
 }
 
-/** Wait condition: returns null once the product lists exactly these nodes as members, otherwise the difference. */
+/** Describes the difference between the product's members and these nodes, or returns null if there is none. */
 export function checkMembership(view: LabView, nodes: readonly string[]): string | null {
-  const names = new Set(view.members.map(({ name }) => name));
-  const missing = nodes.filter((node) => !names.has(node));
-  if (missing.length > 0) return `not a member yet: ${missing.join(', ')}`;
-  const surplus = [...names].filter((name) => !nodes.includes(name));
-  return surplus.length > 0 ? `still a member: ${surplus.join(', ')}` : null;
+  const memberNames = new Set(view.members.map(({ name }) => name));
+  const missingNodes = nodes.filter((node) => !memberNames.has(node));
+  if (missingNodes.length > 0) return `not a member yet: ${missingNodes.join(', ')}`;
+  const surplusMembers = [...memberNames].filter((name) => !nodes.includes(name));
+  return surplusMembers.length > 0 ? `still a member: ${surplusMembers.join(', ')}` : null;
 }
 
 /**
- * Wait condition: returns null once the product lists this node as a member with a role and this status, e.g. `ONLINE`.
- * A join checks only the new node, because it can succeed while another member is down.
+ * Describes what is still missing, or returns null once this node is a member with a role and this status, e.g.
+ * `ONLINE`. Other members are ignored, because a join can succeed while one of them is down.
  */
 export function checkMemberJoined(view: LabView, node: string, expectedStatus: string): string | null {
   const member = view.members.find(({ name }) => name === node);
@@ -54,7 +50,10 @@ export function checkMemberJoined(view: LabView, node: string, expectedStatus: s
     : `${node} is not ${expectedStatus} yet${describeContainerState(view, node)}`;
 }
 
-/** Wait condition: returns null once the product responds and all members have this status, e.g. `ONLINE`. */
+/**
+ * Describes what is still missing, or returns null once the product responds and all members have this status, e.g.
+ * `ONLINE`.
+ */
 export function checkMemberStatuses(view: LabView, expectedStatus: string): string | null {
   if (view.members.some(({ answers }) => !answers)) return 'status of the members unknown';
   const mismatched = view.members.filter(({ status }) => status !== expectedStatus);
@@ -75,15 +74,15 @@ function describeContainerState({ nodes }: LabView, name: string): string {
 }
 
 /**
- * Lists the ids of the Raft servers that a database has registered for a node. Usually there is one. After a server was
- * recreated, the old server is still listed with the same address, so OVSDB's `cluster/kick` command needs the id.
+ * Lists the ids of the Raft servers that a database has registered for a node. Usually there is one, but after a server
+ * was recreated, its predecessor is still listed with the same address.
  * @param scope `old` leaves out the server that is now running on the node
  */
 export function listRaftServerIds(database: DatabaseView, node: string, scope: 'all' | 'old'): readonly string[] {
   const { leader } = getQuorum(database);
-  // These replicas know the list of servers. A `foreign` one belongs to another cluster.
+  // These replicas know the list of servers.
   const informedReplicas = database.replicas.filter(
-    ({ answers, servers, foreign }) => answers && servers.length > 0 && foreign !== true,
+    ({ answers, servers, foreign: isInOtherCluster }) => answers && servers.length > 0 && isInOtherCluster !== true,
   );
   const reportingReplica = informedReplicas.find((replica) => replica.node === leader) ?? informedReplicas[0];
   const runningServerId = database.replicas.find((replica) => replica.node === node && replica.answers)?.serverId;
@@ -96,7 +95,7 @@ export function listRaftServerIds(database: DatabaseView, node: string, scope: '
  * Refuses to remove a node if it is the lab's only node, or if for one of these databases:
  * - the state is not known yet;
  * - there is no leader or no quorum to commit the removal;
- * - the remaining servers would have no quorum. Only responding servers count.
+ * - the remaining servers that respond would have no quorum.
  * @throws LabError 'input/invalid' with field `node`
  */
 export function refuseQuorumLoss(view: LabView, node: string, databaseIds: readonly string[]): void {
@@ -108,7 +107,7 @@ export function refuseQuorumLoss(view: LabView, node: string, databaseIds: reado
   }
   for (const database of view.databases.filter(({ id }) => databaseIds.includes(id))) {
     const quorum = getQuorum(database);
-    refuseIfUnknown(database, quorum, node);
+    refuseIfQuorumUnknown(database, quorum, node);
     if (!quorum.members.includes(node)) continue;
     if (quorum.state === 'no-leader') {
       throw new LabError('input/invalid', `${node} cannot be removed, because ${database.short} has no leader.`, {
@@ -117,18 +116,23 @@ export function refuseQuorumLoss(view: LabView, node: string, databaseIds: reado
       });
     }
     if (quorum.state === 'lost') {
-      const missing = quorum.needed - quorum.answering;
+      const missingVoterCount = quorum.needed - quorum.answering;
       throw new LabError(
         'input/invalid',
         `${node} cannot be removed, because ${database.short} has no quorum: ${quorum.answering} of ${quorum.voters} servers ${plural(quorum.answering, 'responds', 'respond')}, ${quorum.needed} are needed.`,
         {
           field: 'node',
-          fix: `Start ${missing} more ${plural(missing, 'member', 'members')} first. If the others are gone for good, recover the quorum.`,
+          fix: `Start ${missingVoterCount} more ${plural(missingVoterCount, 'member', 'members')} first. If the others are gone for good, recover the quorum.`,
         },
       );
     }
-    const { voters, workingVoters: respondingVoters, needed, hasQuorum } = getQuorumAfterLeave(quorum, node);
-    if (voters === 0) {
+    const {
+      voters: remainingVoters,
+      workingVoters: remainingRespondingVoters,
+      needed: neededVotes,
+      hasQuorum,
+    } = getQuorumAfterLeave(quorum, node);
+    if (remainingVoters === 0) {
       throw new LabError('input/invalid', `${database.short} would lose its quorum: ${node} is its only voter.`, {
         field: 'node',
         fix: 'Add a node first.',
@@ -137,7 +141,7 @@ export function refuseQuorumLoss(view: LabView, node: string, databaseIds: reado
     if (!hasQuorum) {
       throw new LabError(
         'input/invalid',
-        `Without ${node}, ${database.short} would lose its quorum: ${respondingVoters} of ${voters} servers would respond, ${needed} are needed.`,
+        `Without ${node}, ${database.short} would lose its quorum: ${remainingRespondingVoters} of ${remainingVoters} servers would respond, ${neededVotes} are needed.`,
         { field: 'node', fix: 'Start the members that do not respond, or remove them first.' },
       );
     }
@@ -145,13 +149,17 @@ export function refuseQuorumLoss(view: LabView, node: string, databaseIds: reado
 }
 
 /**
- * Refuses the removal while responses are outstanding. A voter that has not responded yet must not be reported as a
- * missing leader or majority.
+ * Refuses the removal while the database's first responses are outstanding, so that a slow voter is not reported as a
+ * lost leader or quorum.
  */
-function refuseIfUnknown({ short }: DatabaseView, { state, asking, members }: Quorum, node: string): void {
+function refuseIfQuorumUnknown(
+  { short: databaseTitle }: DatabaseView,
+  { state, asking, members }: Quorum,
+  node: string,
+): void {
   const isAwaitingResponse = asking || (state === 'unknown' && members.includes(node));
   if (!isAwaitingResponse) return;
-  throw new LabError('input/invalid', `No response yet from ${short}. Without it, ${node} cannot be removed.`, {
+  throw new LabError('input/invalid', `No response yet from ${databaseTitle}. Without it, ${node} cannot be removed.`, {
     field: 'node',
     fix: 'Try again in a few seconds. If it still does not respond, start its nodes.',
   });

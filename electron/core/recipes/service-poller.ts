@@ -7,14 +7,13 @@ import type { ObservedLab, ObserverPart } from '../observers/observed-lab.ts';
 import { parseLogLines, type LogFile } from './log-file.ts';
 import { CrashLoopDetector, parseServiceStates, type ServiceState } from './service-states.ts';
 
-/**
- * The poller's intervals and timeouts.
- * - `quick`: the poll interval while it is not yet clear whether a service keeps crashing.
- * - `usual`: the poll interval otherwise.
- * - `linger`: how long polling continues after the last request. A crashing server can seem healthy between crashes.
- * - `command`: the timeout of one poll.
- */
-const timesMs = { quick: 600, usual: 2000, linger: 8000, command: 3000 } as const;
+/** The poll interval while it is not yet clear whether a service keeps crashing. */
+const quickIntervalMs = 600;
+const normalIntervalMs = 2000;
+const pollTimeoutMs = 3000;
+
+/** How long polling continues after the last request, because a crashing server can seem healthy between crashes. */
+const lingerMs = 8000;
 
 /** After this many polls, the poller stops waiting to see whether a service that has just started exits again. */
 const maxQuickPolls = 10;
@@ -24,10 +23,10 @@ const justStartedSeconds = 3;
 
 /**
  * Prints the status of the services under runit, the process supervisor. The arguments are pairs of a log's owner (or
- * an empty string) and its path. For each pair, prints an ASCII record separator and the last 24 KiB of the log. A
- * start of etcd logs 12 KiB.
+ * an empty string) and its path. For each pair, prints an ASCII record separator and the last 24 KiB of the log, which
+ * is twice what one start of etcd logs.
  */
-const script = `sv status /etc/service/* 2>/dev/null
+const statusAndLogsScript = `sv status /etc/service/* 2>/dev/null
 while [ $# -gt 0 ]; do printf '\\036'; \${1:+as-user "$1"} tail -c 24576 "$2" 2>/dev/null; shift 2; done; :`;
 
 /** The services and logs of a node at one moment. */
@@ -39,7 +38,7 @@ export interface ServiceReport {
 }
 
 interface PolledNode {
-  /** Identifies one start of the node's container, so it changes when the container restarts. */
+  /** Identifies one start of the node's container. */
   readonly key: string;
   readonly restarts: CrashLoopDetector;
   lastRequestedAt: Millis;
@@ -49,15 +48,14 @@ interface PolledNode {
 }
 
 /**
- * Polls the services (which the supervisor runit runs) and logs of nodes that have a problem, so that warnings can name
- * the cause.
+ * Polls the runit services and the logs of nodes that have a problem, so that warnings can name the cause.
  *
- * Polling of a node starts with the first call of `request`, so a healthy lab costs nothing. Polling stops when the
- * node stops or restarts, or when no request has come for `timesMs.linger`.
+ * Polling of a node starts with the first call of `requestReport`, so a healthy lab costs nothing. It stops when the
+ * node stops or restarts, or when no report has been requested for `lingerMs`.
  */
 export class ServicePoller implements ObserverPart {
-  readonly #nodes = new Map<string, PolledNode>();
-  #running: readonly WatchedNode[] = [];
+  readonly #polledNodes = new Map<string, PolledNode>();
+  #runningNodes: readonly WatchedNode[] = [];
 
   constructor(
     private readonly lab: ObservedLab,
@@ -66,40 +64,41 @@ export class ServicePoller implements ObserverPart {
 
   /** Whether the polls of some node are still inconclusive. */
   get waiting(): boolean {
-    return [...this.#nodes.values()].some(isInconclusive);
+    return [...this.#polledNodes.values()].some(isInconclusive);
   }
 
   /** Takes note of the lab's current nodes, and stops polling those that have stopped or restarted. */
   follow(nodes: readonly WatchedNode[]): void {
-    this.#running = nodes.filter(({ state }) => state === 'running');
-    for (const [name, { key }] of this.#nodes) if (this.#getStartKey(name) !== key) this.#forget(name);
+    this.#runningNodes = nodes.filter(({ state }) => state === 'running');
+    for (const [name, { key: startKey }] of this.#polledNodes)
+      if (this.#getStartKey(name) !== startKey) this.#forget(name);
   }
 
   close(): void {
-    this.#running = [];
-    for (const name of this.#nodes.keys()) this.#forget(name);
+    this.#runningNodes = [];
+    for (const name of this.#polledNodes.keys()) this.#forget(name);
   }
 
-  /** Returns the latest report on a node, if it has a problem or had one a moment ago. */
+  /** Returns the latest report on a node if it is being polled, without starting or extending the polling. */
   getLatest(node: string): ServiceReport | null {
-    return this.#nodes.get(node)?.report ?? null;
+    return this.#polledNodes.get(node)?.report ?? null;
   }
 
   /** Returns the latest report on a node that has a problem. Each call starts or extends the polling of that node. */
   request(node: string): ServiceReport | null {
-    const key = this.#getStartKey(node);
-    const existing = this.#nodes.get(node);
+    const startKey = this.#getStartKey(node);
+    const existing = this.#polledNodes.get(node);
     if (existing !== undefined) existing.lastRequestedAt = this.lab.now();
-    else if (key !== null) {
+    else if (startKey !== null) {
       const polled = {
-        key,
+        key: startKey,
         restarts: new CrashLoopDetector(),
         lastRequestedAt: this.lab.now(),
         pollCount: 0,
         report: null,
         cancelNextPoll: () => {},
       };
-      this.#nodes.set(node, polled);
+      this.#polledNodes.set(node, polled);
       void this.#poll(node, polled);
     }
     return this.getLatest(node);
@@ -107,48 +106,49 @@ export class ServicePoller implements ObserverPart {
 
   /** Identifies one start of a node's container. Null if the node is not running. */
   #getStartKey(node: string): string | null {
-    const { id, since } = this.#running.find(({ name }) => name === node) ?? {};
-    return id === undefined ? null : `${id} ${since}`;
+    const { id, since: startedAt } = this.#runningNodes.find(({ name }) => name === node) ?? {};
+    return id === undefined ? null : `${id} ${startedAt}`;
   }
 
   #forget(node: string): void {
-    this.#nodes.get(node)?.cancelNextPoll();
-    this.#nodes.delete(node);
+    this.#polledNodes.get(node)?.cancelNextPoll();
+    this.#polledNodes.delete(node);
   }
 
   /** Polls a node once, stores the report, and schedules the next poll. */
   async #poll(node: string, polled: PolledNode): Promise<void> {
     const { lab } = this;
-    const output = await this.#read(node);
-    const wasForgottenMeanwhile = this.#nodes.get(node) !== polled;
+    const output = await this.#runScript(node);
+    const wasForgottenMeanwhile = this.#polledNodes.get(node) !== polled;
     if (wasForgottenMeanwhile) return;
     const at = lab.now();
     // The script prints the record separator (0x1e) before each log.
-    const [states = '', ...logTails] = output?.split('\x1e') ?? [];
+    const [serviceStatesText = '', ...logTails] = output?.split('\x1e') ?? [];
     const lines = this.logs.flatMap((log, index) =>
       parseLogLines(logTails[index] ?? '', log, { node, before: null, changedAt: at }),
     );
-    const services = polled.restarts.record(parseServiceStates(states), at);
+    const services = polled.restarts.record(parseServiceStates(serviceStatesText), at);
     if (output !== null) polled.report = { at, services, lines: lines.toSorted((a, b) => a.at - b.at) };
-    // An unresponsive node gets no more quick polls.
+    // An unresponsive node gets no more quick polls, so count them all as used.
     polled.pollCount = output === null ? maxQuickPolls : polled.pollCount + 1;
     const pollAgain = () => {
-      if (lab.now() - polled.lastRequestedAt <= timesMs.linger) return void this.#poll(node, polled);
+      const isStillRequested = lab.now() - polled.lastRequestedAt <= lingerMs;
+      if (isStillRequested) return void this.#poll(node, polled);
       this.#forget(node);
       lab.reportChange();
     };
-    polled.cancelNextPoll = nodeTimers.after(isInconclusive(polled) ? timesMs.quick : timesMs.usual, pollAgain);
+    polled.cancelNextPoll = nodeTimers.after(isInconclusive(polled) ? quickIntervalMs : normalIntervalMs, pollAgain);
     lab.reportChange();
   }
 
   /** Runs the script in a node. Returns null if the node does not respond, which its status already shows. */
-  async #read(node: string): Promise<string | null> {
+  async #runScript(node: string): Promise<string | null> {
     const { engine, nodes } = this.lab;
     const { id = '', timeoutFactor = 1 } = nodes.findByName(node) ?? {};
-    const files = this.logs.flatMap(({ owner = '', path }) => [owner, path]);
+    const ownerAndPathArgs = this.logs.flatMap(({ owner = '', path }) => [owner, path]);
     try {
-      const argv = ['sh', '-c', script, 'sh', ...files];
-      const { stdout, timedOut } = await engine.exec(id, argv, { timeout: timesMs.command * timeoutFactor });
+      const argv = ['sh', '-c', statusAndLogsScript, 'sh', ...ownerAndPathArgs];
+      const { stdout, timedOut } = await engine.exec(id, argv, { timeout: pollTimeoutMs * timeoutFactor });
       return timedOut ? null : stdout;
     } catch (error) {
       if (error instanceof LabError) return null;
@@ -165,5 +165,6 @@ const isInconclusive = ({ report, pollCount }: PolledNode): boolean =>
   pollCount < maxQuickPolls &&
   (report === null ||
     [...report.services.values()].some(
-      ({ isWanted, seconds, isCrashing }) => isWanted && seconds < justStartedSeconds && !isCrashing,
+      ({ isWanted, seconds: uptimeSeconds, isCrashing }) =>
+        isWanted && uptimeSeconds < justStartedSeconds && !isCrashing,
     ));

@@ -13,23 +13,23 @@ import type { SubnetChoice } from './subnet-choice.ts';
 import { getLabRecipe } from '../recipes/catalogue.ts';
 
 /**
- * Exports a deploy plan as a POSIX shell script. The target is either an existing lab, or a recipe, whose default lab
- * is planned with a name and subnets that are currently free.
+ * Exports a deploy plan as a POSIX shell script, either for an existing lab or for a recipe's default lab. The default
+ * lab gets a name and subnets that are currently free.
  */
 export async function buildLabScript(
   deps: Omit<RunsDeps, 'engine'> & { readonly engine: Engines },
   subnetChoice: SubnetChoice,
-  target: { readonly lab: string } | Pick<RequestInput, 'recipe' | 'recipeVersion'>,
+  labOrRecipe: { readonly lab: string } | Pick<RequestInput, 'recipe' | 'recipeVersion'>,
 ): Promise<string> {
-  const { engine, labs, recipes } = deps;
-  const found = 'lab' in target ? await labs.find(target.lab) : null;
+  const { engine: engines, labs, recipes } = deps;
+  const existingLab = 'lab' in labOrRecipe ? await labs.find(labOrRecipe.lab) : null;
   const request =
-    'recipe' in target
-      ? readRequest(target, { recipes, takenNames: await listLabNames(engine) })
-      : readLabRequest(target.lab, found);
-  const steps = await planDeploy(deps, subnetChoice, request, found);
-  const { traits } = await ('lab' in target ? engine.getForLab(target.lab) : engine.getByTarget());
-  const { title } = getLabRecipe(recipes, request, found).info;
+    'recipe' in labOrRecipe
+      ? readRequest(labOrRecipe, { recipes, takenNames: await listLabNames(engines) })
+      : readLabRequest(labOrRecipe.lab, existingLab);
+  const steps = await planDeploy(deps, subnetChoice, request, existingLab);
+  const { traits } = await ('lab' in labOrRecipe ? engines.getForLab(labOrRecipe.lab) : engines.getByTarget());
+  const { title } = getLabRecipe(recipes, request, existingLab).info;
   return formatPlanAsScript(steps, {
     lab: request.name,
     lines: traits.script,
@@ -39,17 +39,18 @@ export async function buildLabScript(
 
 /**
  * Returns the steps that would deploy a lab now, without reserving anything.
- * @param found the existing lab whose subnets to use, or null to choose free subnets
+ * @param existingLab the lab whose subnets to use, or null to choose free subnets
  * @throws LabError 'input/*' for validation errors that only the recipe can find, e.g. in a preseed
  */
 export async function planDeploy(
   { images, recipes }: Pick<RunsDeps, 'images' | 'recipes'>,
   subnetChoice: SubnetChoice,
   request: LabRequest,
-  found: FoundResources | null = null,
+  existingLab: FoundResources | null = null,
 ): Promise<readonly Step[]> {
-  const recipe = getLabRecipe(recipes, request, found);
-  const roles = listNetworkRoles(recipe, request);
-  const subnets = (found === null ? null : deriveLabSubnets(found, roles)) ?? (await subnetChoice.findFree(roles, []));
+  const recipe = getLabRecipe(recipes, request, existingLab);
+  const networkRoles = listNetworkRoles(recipe, request);
+  const existingSubnets = existingLab === null ? null : deriveLabSubnets(existingLab, networkRoles);
+  const subnets = existingSubnets ?? (await subnetChoice.findFree(networkRoles, []));
   return recipe.deploy({ ...emptyLab, request, subnets, ...(await resolveImageTags(images, recipe, request)) });
 }

@@ -15,13 +15,13 @@ export interface SshTarget {
   readonly port?: number;
   /** The engine's Unix socket on the remote machine; by default Docker's standard one. */
   readonly socketPath?: string;
-  /** File with the private key. */
+  /** The path of the file with the private key. */
   readonly key?: string;
 }
 
 /** Connection settings that are not part of an endpoint's URL. */
 export interface EndpointOptions {
-  /** Folder with `ca.pem`, `cert.pem` and `key.pem`; undefined without TLS. */
+  /** The folder with `ca.pem`, `cert.pem` and `key.pem`, if there is one. */
   readonly certificates?: string | undefined;
   readonly skipVerify?: boolean;
   readonly sshKey?: string | undefined;
@@ -69,6 +69,6 @@ async function readTls({ certificates, skipVerify }: EndpointOptions): Promise<D
     const text = await readFile(join(certificates, `${name}.pem`), 'utf8').catch(() => null);
     return text === null ? {} : { [name]: text };
   };
-  const files = await Promise.all([readPemFile('ca'), readPemFile('cert'), readPemFile('key')]);
-  return { ...Object.assign({}, ...files), ...(skipVerify === true ? { skipVerify } : {}) } as DockerTls;
+  const pemFields = await Promise.all([readPemFile('ca'), readPemFile('cert'), readPemFile('key')]);
+  return { ...Object.assign({}, ...pemFields), ...(skipVerify === true ? { skipVerify } : {}) } as DockerTls;
 }

@@ -4,23 +4,24 @@ import { checkQemuHealth } from './health.ts';
 import { openVmEngine } from './vm.ts';
 
 /**
- * Creates the engine target for labs whose nodes are QEMU virtual machines on this computer. It is always offered,
- * since its health says what is missing.
+ * Creates the engine target for labs whose nodes are QEMU virtual machines on this computer. It is offered even if QEMU
+ * cannot run, so that its health can say what is missing.
  */
 export function createVmTarget(host: HostEnvironment): EngineTarget {
-  const target = { name: 'vm', title: 'Virtual machines' };
+  const targetNames = { name: 'vm', title: 'Virtual machines' };
   return {
-    ...target,
+    ...targetNames,
     checkHealth: async () => (await checkQemuHealth(host)).health,
     connect: async (containers) => {
       const { health, accelerator } = await checkQemuHealth(host);
-      if (accelerator === null) return { health, engine: null, close: () => Promise.resolve() };
+      const canRunMachines = accelerator !== null;
+      if (!canRunMachines) return { health, engine: null, close: () => Promise.resolve() };
       const engine = await openVmEngine({ host, accelerator, containers });
       const close = () => {
         engine.close();
         return Promise.resolve();
       };
-      return { health, engine, close, target };
+      return { health, engine, close, target: targetNames };
     },
   };
 }

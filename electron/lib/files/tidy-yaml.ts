@@ -11,26 +11,29 @@ import { CST, Lexer } from 'yaml';
  */
 export function tidyYaml(source: string): string {
   // Blank out the fences of a Markdown code block, if they were copied too.
-  const text = dropTrailingDocumentMarker(source).replace(/^\s*```\w*(?=[ \t]*\n)|(?<=\n)```(?=\s*$)/g, (mark) =>
-    mark.replaceAll(/[`\w]/g, ' '),
+  const text = dropTrailingDocumentMarker(source).replace(/^\s*```\w*(?=[ \t]*\n)|(?<=\n)```(?=\s*$)/g, (fence) =>
+    fence.replaceAll(/[`\w]/g, ' '),
   );
-  if (!/[\t\u00a0\u2000-\u200a\u202f\u205f\u3000“”„‘’‚]/.test(text)) return text;
+  const hasCharactersToRepair = /[\t\u00a0\u2000-\u200a\u202f\u205f\u3000“”„‘’‚]/.test(text);
+  if (!hasCharactersToRepair) return text;
   // Replace all special spaces, and the pairs of curly quotes that enclose a whole key or value.
   const normalised = text
     .replaceAll(/[\u00a0\u2000-\u200a\u202f\u205f\u3000]/g, ' ')
     .replaceAll(/[“”„](?<=(?:^|[-:,[{]) *.)([^“”„"\\\n]*)[“”](?= *(?:$|[:,\]}]| #))/gm, '"$1"')
     .replaceAll(/[‘’‚](?<=(?:^|[-:,[{]) *.)([^‘’‚'\n]*)[‘’](?= *(?:$|[:,\]}]| #))/gm, "'$1'");
-  // Then restore the original characters in values, comments and the inside of quotes. Tabs between the other tokens
-  // become spaces, unless they are indentation.
+  // The lexer has now seen clean YAML. Restore the original characters wherever they are content: in values, in
+  // comments and between quotes. In all other tokens, tabs become spaces, unless they indent a line that is not empty.
   const tokens = [...tokenise(normalised)];
   return tokens
-    .map(({ part, at, isContent }, index) => {
-      const original = text.slice(at, at + part.length);
-      if (isContent || part.startsWith('#')) return original;
-      if (/^["']/.test(part)) return part.charAt(0) + original.slice(1, -1) + part.slice(-1);
-      const isIndent = at === 0 || text[at - 1] === '\n';
-      const isEmptyLine = tokens[index + 1]?.part.startsWith('\n') !== false;
-      return isIndent && !isEmptyLine ? part : part.replaceAll('\t', ' ');
+    .map(({ part: tokenText, at: offset, isContent: isValueText }, index) => {
+      const original = text.slice(offset, offset + tokenText.length);
+      if (isValueText || tokenText.startsWith('#')) return original;
+      const isQuoted = /^["']/.test(tokenText);
+      if (isQuoted) return tokenText.charAt(0) + original.slice(1, -1) + tokenText.slice(-1);
+      const isAtLineStart = offset === 0 || text[offset - 1] === '\n';
+      const nextToken = tokens[index + 1];
+      const isAtLineEnd = nextToken === undefined || nextToken.part.startsWith('\n');
+      return isAtLineStart && !isAtLineEnd ? tokenText : tokenText.replaceAll('\t', ' ');
     })
     .join('');
 }
@@ -56,52 +59,56 @@ function dropTrailingDocumentMarker(text: string): string {
 export function measureYamlNesting(text: string): number {
   /** The columns of the open block lists and maps. */
   const openColumns: number[] = [];
-  let [deepest, openBracketCount, lineStart] = [0, 0, 0];
+  let maxDepth = 0;
+  let openBracketCount = 0;
+  let lineStart = 0;
   /** Whether the next token is the first of a line, or of a list item. */
   let canOpenBlock = true;
-  for (const { part, at } of tokenise(text)) {
-    if (part.startsWith('\n')) {
-      lineStart = at + part.length;
+  for (const { part: tokenText, at: offset } of tokenise(text)) {
+    if (tokenText.startsWith('\n')) {
+      lineStart = offset + tokenText.length;
       canOpenBlock = true;
-      // A multi-line scalar can begin with an empty line, which opens no list or map.
+      // This skips line breaks, and multi-line scalars that begin with an empty line. Neither opens a list or map.
       continue;
     }
-    if ('[{'.includes(part)) openBracketCount += 1;
-    else if (']}'.includes(part)) openBracketCount = Math.max(0, openBracketCount - 1);
-    if (canOpenBlock && openBracketCount === 0 && part.trim() !== '' && !part.startsWith('#')) {
-      while ((openColumns.at(-1) ?? -Infinity) >= at - lineStart) openColumns.pop();
-      openColumns.push(at - lineStart);
+    if ('[{'.includes(tokenText)) openBracketCount += 1;
+    else if (']}'.includes(tokenText)) openBracketCount = Math.max(0, openBracketCount - 1);
+    const isBlankOrComment = tokenText.trim() === '' || tokenText.startsWith('#');
+    if (canOpenBlock && openBracketCount === 0 && !isBlankOrComment) {
+      const column = offset - lineStart;
+      // Close the blocks that are indented at least as far as this one.
+      while ((openColumns.at(-1) ?? -Infinity) >= column) openColumns.pop();
+      openColumns.push(column);
       // After the marker of a list item or of an explicit key, another list or map can begin on the same line.
-      canOpenBlock = part === '-' || part === '?';
+      canOpenBlock = tokenText === '-' || tokenText === '?';
     }
-    deepest = Math.max(deepest, openColumns.length + openBracketCount);
+    maxDepth = Math.max(maxDepth, openColumns.length + openBracketCount);
   }
-  return deepest;
+  return maxDepth;
 }
 
 interface Token {
   readonly part: string;
-  /** The token's offset in the text. */
   readonly at: number;
   /** Whether the token is the text of an unquoted or multi-line value. */
   readonly isContent: boolean;
 }
 
 /**
- * Splits YAML into tokens. The lexer's control tokens are not part of the text, and are skipped. `SCALAR` announces a
- * value.
+ * Splits YAML into tokens. The lexer's control tokens are not part of the text, and are skipped. The control token
+ * `SCALAR` means that the next token is a value.
  */
 function* tokenise(text: string): Iterable<Token> {
-  let at = 0;
-  let isContent = false;
-  for (const part of new Lexer().lex(text)) {
-    if (part === CST.DOCUMENT || part === CST.FLOW_END) continue;
-    if (part === CST.SCALAR) {
-      isContent = true;
+  let offset = 0;
+  let isValueText = false;
+  for (const tokenText of new Lexer().lex(text)) {
+    if (tokenText === CST.DOCUMENT || tokenText === CST.FLOW_END) continue;
+    if (tokenText === CST.SCALAR) {
+      isValueText = true;
       continue;
     }
-    yield { part, at, isContent };
-    at += part.length;
-    isContent = false;
+    yield { part: tokenText, at: offset, isContent: isValueText };
+    offset += tokenText.length;
+    isValueText = false;
   }
 }

@@ -9,58 +9,55 @@ import { missingOnlineStatus } from './health.ts';
 import { listNodesServingApi } from './members.ts';
 
 /** Decides whether a failed command is retried. Returns the commands to run before the retry, or null for no retry. */
-type Retry = NonNullable<StepOf<'commands'>['prepareRetry']>;
+type RetryPolicy = NonNullable<StepOf<'commands'>['prepareRetry']>;
 
 /**
- * The timeout for a bootstrap or a join; LXD itself has none. They take 1 to 3 s, or 10 s on a busy machine, but some
- * hang forever in LXD 5.0.2: a connection to the database holds `Gateway.lock` until there is a response, without a
- * deadline (`DialFunc` in lxd/cluster/gateway.go).
+ * The timeout for a bootstrap or a join, for which LXD itself has none. They take 1 to 3 s, or 10 s on a busy machine.
+ * In LXD 5.0.2 some hang forever, because a connection to the database holds `Gateway.lock` while it waits for a
+ * response (`DialFunc` in lxd/cluster/gateway.go).
  */
 export const joinTimeoutMs = 45_000;
 
 /**
- * The prefix of LXD's error when its connection to the database broke or there is no leader, e.g.
- * `call exec-sql (budget 10s): receive: header: EOF` or `failed to create dqlite connection: no available dqlite leader
- * server found`. After the loss of a leader, the first query of each member fails with it. Such a command has changed
- * nothing.
+ * The prefix of LXD's error when its connection to the database broke or there is no leader. After the loss of a
+ * leader, the first query of each member fails in this way. A command with this error has changed nothing.
  */
-const transactionError = 'Failed to begin transaction: ';
+const transactionErrorPrefix = 'Failed to begin transaction: ';
 
 /** LXD's error when the member that issued a join token has lost it. The join is then retried with a new token. */
 const lostTokenError = 'No matching cluster join operation found';
 
 /** Retries a bootstrap that hung, after resetting the node, which has no data yet. */
 export const retryBootstrap =
-  (dialect: LxdDialect, { node }: LxdNode): Retry =>
+  (dialect: LxdDialect, { node }: LxdNode): RetryPolicy =>
   (command, _output, timedOut) =>
     timedOut && isPreseedCommand(command) ? resetNode(dialect, node) : null;
 
 /**
  * Retries a join that hung, lost its token, or failed because the database did not respond. Before the retry, the node
  * is reset, its traces are removed from the cluster, and a new token is created, because each token works only once.
- * @param peer the member that the node contacts
- * @param join the template of the join preseed, i.e. of the input of `lxd init --preseed`
+ * @param peer the member that the joining node contacts
  */
 export const retryJoin =
-  (dialect: LxdDialect, peer: LxdNode, addresses: LxdNode, join: string): Retry =>
+  (dialect: LxdDialect, peer: LxdNode, joiningNode: LxdNode, joinPreseedTemplate: string): RetryPolicy =>
   (command, output, timedOut) => {
-    const canRetry = timedOut || output.includes(transactionError) || output.includes(lostTokenError);
+    const canRetry = timedOut || output.includes(transactionErrorPrefix) || output.includes(lostTokenError);
     if (!isPreseedCommand(command) || !canRetry) return null;
-    const separateApiAddress = apiAddress(addresses);
+    const separateApiAddress = apiAddress(joiningNode);
     return [
       // After an error, the database may have no leader yet.
-      ...(timedOut ? [] : [waitForApi(dialect, peer.node)]),
-      ...resetAfterFailedJoin(dialect, peer.node, addresses),
-      ...(usesPlaceholder(join, 'TOKEN') ? [addMember(dialect, peer.node, addresses.node)] : []),
+      ...(timedOut ? [] : [buildWaitForApiCommand(dialect, peer.node)]),
+      ...resetAfterFailedJoin(dialect, peer.node, joiningNode),
+      ...(usesPlaceholder(joinPreseedTemplate, 'TOKEN') ? [addMember(dialect, peer.node, joiningNode.node)] : []),
       ...(separateApiAddress === null
         ? []
-        : [setConfig(dialect, addresses.node, 'core.https_address', `${separateApiAddress}:8443`)]),
+        : [setConfig(dialect, joiningNode.node, 'core.https_address', `${separateApiAddress}:8443`)]),
     ];
   };
 
 /**
- * Returns the guard that is checked before a join is retried. The daemon continues a join after its client has timed
- * out, so a slow join may be complete, or may have made the node a voter that the cluster needs.
+ * Returns the checks that run before a join is retried. The daemon continues a join after its client has timed out, so
+ * a slow join may be complete, or may have made the node a voter that the cluster needs.
  */
 export const joinRetryGuard = (dialect: LxdDialect, node: string): RetryGuard => ({
   hasSucceeded: (view) => listNodesServingApi(view).includes(node) && missingOnlineStatus(view, node) === null,
@@ -69,27 +66,34 @@ export const joinRetryGuard = (dialect: LxdDialect, node: string): RetryGuard =>
 });
 
 /**
- * Retries `cluster add` after `There are no online cluster members`, once a member is Online. After a start, members
- * are Online because of old heartbeats, then Offline when these are too old, and Online again after the first round of
- * new ones.
+ * Retries `cluster add` after the error `There are no online cluster members`, once a member is Online. The error
+ * occurs shortly after a start, when the stored heartbeats have expired and no new ones have arrived yet. Other
+ * failures are left to {@link retryOnLeaderLoss}.
  */
 export const retryToken =
-  (dialect: LxdDialect, peer: string): Retry =>
+  (dialect: LxdDialect, peerName: string): RetryPolicy =>
   (command, output, timedOut) =>
     output.includes('no online cluster members')
-      ? [on(peer, 'sh', '-c', `until ${dialect.client} cluster list --format csv | grep ,ONLINE,; do sleep 0.5; done`)]
-      : retryOnLeaderLoss(dialect, peer)(command, output, timedOut);
+      ? [
+          on(
+            peerName,
+            'sh',
+            '-c',
+            `until ${dialect.client} cluster list --format csv | grep ,ONLINE,; do sleep 0.5; done`,
+          ),
+        ]
+      : retryOnLeaderLoss(dialect, peerName)(command, output, timedOut);
 
 /**
  * Retries a command that failed because the database had no leader, once the API of `peer` responds again. Only for
  * commands that are safe to repeat.
  */
 export const retryOnLeaderLoss =
-  (dialect: LxdDialect, peer: string): Retry =>
+  (dialect: LxdDialect, peerName: string): RetryPolicy =>
   (_command, output) =>
-    output.includes(transactionError) ? [waitForApi(dialect, peer)] : null;
+    output.includes(transactionErrorPrefix) ? [buildWaitForApiCommand(dialect, peerName)] : null;
 
-const waitForApi = ({ client }: LxdDialect, node: string): NodeCommand =>
+const buildWaitForApiCommand = ({ client }: LxdDialect, node: string): NodeCommand =>
   on(node, 'sh', '-c', `until ${client} query /1.0/cluster/members >/dev/null 2>&1; do sleep 0.5; done`);
 
 const isPreseedCommand = ({ words }: NodeCommand) => words.includes('--preseed');

@@ -10,18 +10,19 @@
     /** The name of the node. */
     node: string;
     role: CardRole;
-    /** Whether there is room for the role's name. */
-    worded: boolean;
+    /** Whether there is room to show the role as text beside its glyph. */
+    showsRoleName: boolean;
   }
-  let { node, role, worded }: Props = $props();
+  let { node, role, showsRoleName }: Props = $props();
 
   const lab = getLab();
   const canvas = getCanvas();
+  const databaseId = $derived(role.id);
 
   function onclick(event: MouseEvent): void {
     event.stopPropagation();
     canvas.focused = node;
-    lab.selectDatabase(role.id, node);
+    lab.selectDatabase(databaseId, node);
   }
 </script>
 
@@ -30,8 +31,8 @@
   of="role"
   tone={role.tone}
   name={role.short}
-  word={worded ? role.word : undefined}
-  linked={lab.database === role.id}
+  word={showsRoleName ? role.word : undefined}
+  linked={lab.database === databaseId}
   chosen={lab.nodes.includes(node)}
   tabindex={-1}
   title={role.label}

@@ -15,34 +15,32 @@
   const lab = getLab();
   const canvas = getCanvas();
 
+  const showsBuses = $derived(lab.layers.management && canvas.positions.size > 0);
   const buses = $derived(
-    !lab.layers.management || canvas.positions.size === 0
+    !showsBuses
       ? []
-      : listBusNetworks(lab.view?.networks ?? []).map((network, index, all) => ({
+      : listBusNetworks(lab.view?.networks ?? []).map((network, index, busNetworks) => ({
           network,
-          ...buildNetworkBus(canvas.layout, canvas.positions, index, all.length),
+          ...buildNetworkBus(canvas.layout, canvas.positions, index, busNetworks.length),
         })),
   );
-  /**
-   * The virtual IP addresses that no node holds. They are shown at the management network, and the others on their
-   * node's card.
-   */
+  /** The virtual IP addresses that no node holds, which are shown in the label of the management network. */
   const unassignedAddresses = $derived(
     lab.view === null ? [] : listMovingAddresses(lab.view).filter(({ nodes }) => nodes.length === 0),
   );
   const tunnels = $derived(lab.layers.tunnels ? (lab.view?.tunnels ?? []) : []);
   const areNodesCards = $derived(canvas.form === 'card' || canvas.form === 'small');
-  // Summarise the tunnels in a badge if there are too many, if nodes are smaller than cards, or if there are several
-  // rows, where tunnels would cross each other and the networks.
-  const isSummarised = $derived(
+  // Show a count instead of all wires if there are too many tunnels, if nodes are smaller than cards, or if there are
+  // several rows, where wires would cross each other and the buses.
+  const areTunnelsSummarised = $derived(
     tunnels.length > maxDrawnTunnels || (tunnels.length > 0 && (!areNodesCards || canvas.layout.rows.length > 1)),
   );
   const focusedNode = $derived(canvas.hovered ?? lab.node);
-  // With the badge, draw only the tunnels of the hovered or selected node, and those that are down. Filter before
-  // routing, because a full mesh has very many tunnels.
+  // Beside the count, draw only the tunnels of the hovered or selected node and, between cards, those that are down.
+  // Filter before routing, because a full mesh has very many tunnels.
   const drawnTunnels = $derived.by((): readonly TunnelView[] => {
-    if (!isSummarised) return tunnels;
-    // Nodes drawn as cells (only an icon) get no lines.
+    if (!areTunnelsSummarised) return tunnels;
+    // Cells are too small for wires.
     if (canvas.form === 'cell') return [];
     return tunnels.filter(
       ({ from, to, state }) => from === focusedNode || to === focusedNode || (areNodesCards && state === 'down'),
@@ -53,21 +51,20 @@
   const nodeSummary = $derived.by(() => {
     const states = [...lab.cards.values()].map((card) => card.state);
     const abnormalStates = [...new Set(states)].filter((state) => state !== 'running');
-    const parts = abnormalStates.map((state) => `${String(states.filter((one) => one === state).length)} ${state}`);
-    return [formatCountWithNoun(states.length, 'node'), ...parts].join(', ');
+    const countNodes = (state: string) => states.filter((other) => other === state).length;
+    const stateCounts = abnormalStates.map((state) => `${String(countNodes(state))} ${state}`);
+    return [formatCountWithNoun(states.length, 'node'), ...stateCounts].join(', ');
   });
-  const downCount = $derived(tunnels.filter((tunnel) => tunnel.state === 'down').length);
+  const downTunnelCount = $derived(tunnels.filter((tunnel) => tunnel.state === 'down').length);
   /** Whether the gaps between the cards have their full width, so that a label fits there. */
   const hasFullWidthGaps = $derived(
     canvas.form === 'card' && canvas.zoom > 0.97 && canvas.layout.pitch.width >= formPitch.card.width,
   );
-  /** Whether the label of the network and the number of tunnels fit at the two ends of the line. */
-  const isBusLong = $derived(canvas.layout.bounds.width * canvas.zoom >= (areNodesCards ? 440 : 560));
-  // Whether there is room for a label next to every line.
-  const hasRoomForAllLabels = $derived(
-    hasFullWidthGaps && lab.faults.sides === null && canvas.layout.rows.length === 1,
-  );
-  /** Whether there is room for a label next to this line. */
+  /** Whether the network's label and the count of tunnels fit at the two ends of a bus. */
+  const hasRoomAtBusEnd = $derived(canvas.layout.bounds.width * canvas.zoom >= (areNodesCards ? 440 : 560));
+  const isPartitioned = $derived(lab.faults.sides !== null);
+  const hasRoomForAllLabels = $derived(hasFullWidthGaps && !isPartitioned && canvas.layout.rows.length === 1);
+  /** Whether there is room for a label next to this wire. */
   const hasRoomForLabel = (wire: TunnelWire): boolean =>
     // "unknown" is wider than the gap between two cards.
     isArc(wire) ? canvas.zoom > 0.85 : hasFullWidthGaps && wire.state !== 'unknown';
@@ -75,7 +72,7 @@
    * Whether a wire is an arc below the row, rather than a straight line. Only an arc has a curve (`C`) in its SVG path.
    */
   const isArc = (wire: TunnelWire): boolean => wire.path.includes('C');
-  const isDimmed = (wire: TunnelWire): boolean =>
+  const isFaded = (wire: TunnelWire): boolean =>
     canvas.hovered !== null && wire.from !== canvas.hovered && wire.to !== canvas.hovered;
   const getNodeState = (node: string): string => lab.cards.get(node)?.state ?? 'unknown';
   const tunnelType = $derived(capitaliseFirstLetter(tunnels[0]?.type ?? ''));
@@ -84,7 +81,9 @@
 </script>
 
 {#snippet tunnelCount()}
-  {tunnelType}, {formatCountWithNoun(tunnels.length, 'tunnel')}{#if downCount > 0}, <b>{downCount} down</b>{/if}
+  {tunnelType}, {formatCountWithNoun(tunnels.length, 'tunnel')}{#if downTunnelCount > 0}, <b>
+      {downTunnelCount} down
+    </b>{/if}
 {/snippet}
 
 <Lines>
@@ -104,8 +103,8 @@
     <!-- svelte-ignore a11y_click_events_have_key_events, a11y_no_static_element_interactions -->
     <g
       class="tunnel {wire.state}"
-      class:thin={isSummarised}
-      class:faded={isDimmed(wire)}
+      class:thin={areTunnelsSummarised}
+      class:faded={isFaded(wire)}
       class:selected={lab.link === wire.key}
       onclick={(event) => {
         event.stopPropagation();
@@ -114,18 +113,21 @@
     >
       <path class="hit" d={wire.path} />
       <path class="outer" d={wire.path} />
-      {#if !isSummarised && (wire.state === 'up' || wire.state === 'unknown')}<path class="core" d={wire.path} />{/if}
+      {#if !areTunnelsSummarised && (wire.state === 'up' || wire.state === 'unknown')}<path
+          class="core"
+          d={wire.path}
+        />{/if}
     </g>
   {/each}
 </Lines>
 
 {#each buses as bus, index (bus.network.name)}
   <!-- The label of a lower bus lies between two buses, where there is less space. -->
-  {@const isBetween = index < buses.length - 1}
-  {@const place = isBetween ? bus.between : bus.start}
-  <span class="label start" style="left:{place.x}px;top:{place.y}px">
+  {@const isLowerBus = index < buses.length - 1}
+  {@const labelPosition = isLowerBus ? bus.between : bus.start}
+  <span class="label start" style="left:{labelPosition.x}px;top:{labelPosition.y}px">
     <b>{bus.network.title}</b>
-    {#if !isBetween || canvas.form === 'card'}<code>{bus.network.subnet}</code>{/if}
+    {#if !isLowerBus || canvas.form === 'card'}<code>{bus.network.subnet}</code>{/if}
     {#if bus.network.role === 'mgmt'}
       {#each unassignedAddresses as { name, address, isKnown } (name)}
         <span class="unassigned" class:unknown={!isKnown}>
@@ -137,10 +139,10 @@
     {#if index === 0 && (canvas.form === 'tile' || canvas.form === 'cell')}<span class="dim more">
         {nodeSummary}
       </span>{/if}
-    {#if index === 0 && isSummarised && !isBusLong}<span class="more">{@render tunnelCount()}</span>{/if}
+    {#if index === 0 && areTunnelsSummarised && !hasRoomAtBusEnd}<span class="more">{@render tunnelCount()}</span>{/if}
   </span>
 {/each}
-{#if isSummarised && isBusLong && buses[0]}
+{#if areTunnelsSummarised && hasRoomAtBusEnd && buses[0]}
   <span
     class="label end"
     style="left:{canvas.layout.bounds.x + canvas.layout.bounds.width - 16}px;top:{buses[0].start.y}px"
@@ -152,8 +154,8 @@
   {#each wires as wire (wire.key)}
     <!-- A faulty tunnel is labelled wherever its label fits, but healthy tunnels only if all labels fit. -->
     {@const doesLabelFit = wire.state === 'up' ? hasRoomForAllLabels : hasRoomForLabel(wire)}
-    {#if doesLabelFit && !isSummarised}
-      <span class="wire {wire.state}" class:faded={isDimmed(wire)} style="left:{wire.label.x}px;top:{wire.label.y}px">
+    {#if doesLabelFit && !areTunnelsSummarised}
+      <span class="wire {wire.state}" class:faded={isFaded(wire)} style="left:{wire.label.x}px;top:{wire.label.y}px">
         {getTunnelLabel(wire)}
       </span>
     {/if}

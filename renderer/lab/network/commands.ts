@@ -3,24 +3,28 @@ import type { RecipeCard } from '../../../shared/model/recipe-card.ts';
 import { formatShellLine } from '../../../shared/text/shell-line.ts';
 import { getNorthboundRow, type IndexedNetwork, type NetworkObject } from './objects.ts';
 
-type Recipe = Pick<RecipeCard, 'console'> | undefined;
+type OptionalRecipe = Pick<RecipeCard, 'console'> | undefined;
 
-/** Returns the prefix of OVN's programs in a recipe's nodes, e.g. `microovn.`, taken from its console commands. */
-const getProgramPrefix = (recipe: Recipe): string =>
+/**
+ * Returns the prefix of OVN's programs in a recipe's nodes, e.g. `microovn.`. It is taken from the recipe's example
+ * commands.
+ */
+const getProgramPrefix = (recipe: OptionalRecipe): string =>
   /^(\S*)ovn-nbctl /m.exec(recipe?.console.join('\n') ?? '')?.[1] ?? '';
 
 /** Formats the command that creates a first logical switch, which is suggested for an empty network. */
-export const formatFirstSwitchCommand = (recipe: Recipe): string => `${getProgramPrefix(recipe)}ovn-nbctl ls-add ls0`;
+export const formatFirstSwitchCommand = (recipe: OptionalRecipe): string =>
+  `${getProgramPrefix(recipe)}ovn-nbctl ls-add ls0`;
 
-/** Rejects names with control characters, because a terminal acts on those even between quotes. */
+/** A name with control characters cannot be typed, because a terminal acts on them even between quotes. */
 const canBeTyped = (name: string) => !/\p{C}/u.test(name);
 
 /** Whether a name can be passed as an argument. With a leading hyphen, it would be read as an option. */
 const isUsableAsArgument = (name: string) => name !== '' && !name.startsWith('-') && canBeTyped(name);
 
 /**
- * Returns the argument by which `ovn-nbctl` finds an object: its name, or its UUID if the name is ambiguous or would be
- * read as an option.
+ * Returns the argument by which `ovn-nbctl` finds an object: its name, or its UUID if the name is ambiguous or unusable
+ * as an argument.
  */
 export function getNbctlReference(network: IndexedNetwork, object: NetworkObject): string {
   const { id, name } = getNorthboundRow(object);
@@ -36,60 +40,63 @@ export function getNbctlReference(network: IndexedNetwork, object: NetworkObject
  * For a port, they print its Northbound row and its Southbound binding. For a switch or router, they print an overview,
  * each table that has rows (such as ACLs or routes), and the logical flows.
  */
-export function listInspectCommands(network: IndexedNetwork, object: NetworkObject, recipe: Recipe): readonly string[] {
-  const reference = getNbctlReference(network, object);
-  const nb = (...args: string[]) => formatShellLine([`${getProgramPrefix(recipe)}ovn-nbctl`, ...args]);
-  const sb = (...args: string[]) => formatShellLine([`${getProgramPrefix(recipe)}ovn-sbctl`, ...args]);
-  // Each of these two helpers returns one command, or none if the command does not apply.
-  const listIfAny = (rows: readonly unknown[], ...args: string[]) =>
-    rows.length === 0 ? [] : [nb(...args, reference)];
-  const listBindingCommand = (name: string) =>
-    canBeTyped(name) ? [sb('find', 'Port_Binding', `logical_port=${ovsdbString(name)}`)] : [];
-  // `owner` is the switch or router. `port` is null if the object is the owner itself, rather than one of its ports.
-  const { kind, owner, port } = object;
+export function listInspectCommands(
+  network: IndexedNetwork,
+  object: NetworkObject,
+  recipe: OptionalRecipe,
+): readonly string[] {
+  const nameOrUuid = getNbctlReference(network, object);
+  const nbctl = (...args: string[]) => formatShellLine([`${getProgramPrefix(recipe)}ovn-nbctl`, ...args]);
+  const sbctl = (...args: string[]) => formatShellLine([`${getProgramPrefix(recipe)}ovn-sbctl`, ...args]);
+  const commandIfHasRows = (rows: readonly unknown[], ...args: string[]) =>
+    rows.length === 0 ? [] : [nbctl(...args, nameOrUuid)];
+  const bindingCommandIfTypable = (name: string) =>
+    canBeTyped(name) ? [sbctl('find', 'Port_Binding', `logical_port=${quoteOvsdbString(name)}`)] : [];
+  // The object is a port if `port` is set, and otherwise the switch or router itself.
+  const { kind, owner: switchOrRouter, port } = object;
 
   if (kind === 'switch' && port !== null)
-    return [nb('list', 'Logical_Switch_Port', reference), ...listBindingCommand(port.name)];
+    return [nbctl('list', 'Logical_Switch_Port', nameOrUuid), ...bindingCommandIfTypable(port.name)];
   // OVN binds a gateway port under the name `cr-PORT` (chassis redirect).
   if (kind === 'router' && port !== null)
     return [
-      nb('list', 'Logical_Router_Port', reference),
-      ...listBindingCommand(port.gateways.length > 0 ? `cr-${port.name}` : port.name),
+      nbctl('list', 'Logical_Router_Port', nameOrUuid),
+      ...bindingCommandIfTypable(port.gateways.length > 0 ? `cr-${port.name}` : port.name),
     ];
   const tableCommands =
     kind === 'switch'
       ? [
-          ...listAclArguments(network, owner, reference).map((args) => nb(...args)),
-          ...listIfAny(owner.loadBalancers, 'ls-lb-list'),
+          ...listAclArguments(network, switchOrRouter, nameOrUuid).map((args) => nbctl(...args)),
+          ...commandIfHasRows(switchOrRouter.loadBalancers, 'ls-lb-list'),
         ]
       : [
-          ...listIfAny(
-            owner.routes.filter((route) => route.kind === 'static'),
+          ...commandIfHasRows(
+            switchOrRouter.routes.filter((route) => route.kind === 'static'),
             'lr-route-list',
           ),
-          ...listIfAny(owner.policies, 'lr-policy-list'),
-          ...listIfAny(owner.nat, 'lr-nat-list'),
-          ...listIfAny(owner.loadBalancers, 'lr-lb-list'),
+          ...commandIfHasRows(switchOrRouter.policies, 'lr-policy-list'),
+          ...commandIfHasRows(switchOrRouter.nat, 'lr-nat-list'),
+          ...commandIfHasRows(switchOrRouter.loadBalancers, 'lr-lb-list'),
         ];
-  return [nb('show', reference), ...tableCommands, sb('lflow-list', reference)];
+  return [nbctl('show', nameOrUuid), ...tableCommands, sbctl('lflow-list', nameOrUuid)];
 }
 
 /**
  * Lists the `ovn-nbctl` arguments that print a switch's ACLs. Its own ACLs and those of each port group need separate
  * commands.
- * @param reference the switch's name or UUID
+ * @param nameOrUuid the switch's name or UUID
  */
 function listAclArguments(
   { portGroups }: IndexedNetwork,
   { acls, ports }: LogicalSwitch,
-  reference: string,
+  nameOrUuid: string,
 ): readonly string[][] {
   const portNames = new Set(ports.map(({ name }) => name));
   const groups = portGroups.filter((group) => group.acls.length > 0 && group.ports.some((name) => portNames.has(name)));
-  // `acls` includes the ACLs that apply to the switch through port groups.
+  // The switch's `acls` also include those that apply through its port groups.
   const hasOwnAcls = acls.some((id) => !groups.some((group) => group.acls.includes(id)));
   return [
-    ...(hasOwnAcls ? [['--type=switch', 'acl-list', reference]] : []),
+    ...(hasOwnAcls ? [['--type=switch', 'acl-list', nameOrUuid]] : []),
     ...groups.map(({ id, name }) => ['--type=port-group', 'acl-list', isUsableAsArgument(name) ? name : id]),
   ];
 }
@@ -98,5 +105,5 @@ function listAclArguments(
  * Quotes a string as an OVSDB value. Only simple identifiers can stay bare, and others need JSON quotes (ovs-vsctl(8),
  * "Database Values").
  */
-const ovsdbString = (text: string) =>
+const quoteOvsdbString = (text: string) =>
   /^[A-Za-z_][\w.-]*$/.test(text) && !/^(true|false)$/.test(text) ? text : JSON.stringify(text);

@@ -1,12 +1,9 @@
-/**
- * A mark: the label of an event on the flight recorder's time axis. `words` is its text, and `danger` is set for bad
- * news.
- */
+/** A mark: the label of an event on the flight recorder's time axis. */
 export interface RecorderMark {
   readonly at: number;
   readonly words: string;
   readonly danger: boolean;
-  /** The number of the event's fault in the incident card, while that fault lasts. */
+  /** If the event is a fault that still lasts: the fault's number in the list of the incident's faults. */
   readonly number?: number;
 }
 
@@ -26,7 +23,10 @@ const tickStepsMs = [
   60 * minuteMs,
 ];
 
-/** Lists round times between `from` and `to` for the axis, about `maxCount` at most, in milliseconds since 1970. */
+/**
+ * Lists round times between `from` and `to` for the axis, in milliseconds since 1970. Their number is at most about
+ * `maxCount`.
+ */
 export function listAxisTimes(from: number, to: number, maxCount: number): readonly number[] {
   const step = tickStepsMs.find((candidate) => (to - from) / candidate <= maxCount) ?? 6 * 60 * minuteMs;
   const first = Math.ceil(from / step) * step;
@@ -37,41 +37,41 @@ export function listAxisTimes(from: number, to: number, maxCount: number): reado
 
 /**
  * Formats the axis times as `15:00:30`, or as `15:00` if all are whole minutes.
- * @param clock formats a time as `15:00:30`
+ * @param formatTime formats a time as `15:00:30`
  */
-export function formatAxisTimes(times: readonly number[], clock: (at: number) => string): readonly string[] {
+export function formatAxisTimes(times: readonly number[], formatTime: (at: number) => string): readonly string[] {
   const areWholeMinutes = times.every((at) => at % minuteMs === 0);
-  return times.map((at) => (areWholeMinutes ? clock(at).slice(0, 5) : clock(at)));
+  return times.map((at) => (areWholeMinutes ? formatTime(at).slice(0, 5) : formatTime(at)));
 }
 
-/** Estimates half the width of a label in CSS pixels, allowing for wide fonts. */
+/** Estimates half the width of a mark in CSS pixels, allowing for wide fonts. */
 export const getMarkHalfWidth = (mark: Pick<RecorderMark, 'words' | 'number'>): number =>
   // Half a character is about 3.3 pixels wide. The rest is padding, and the badge of a fault's number.
   mark.words.length * 3.3 + (mark.number === undefined ? 6 : 16);
 
 /**
- * Returns the centre of a label on an axis of this width, in CSS pixels. It is at the event, unless the label would
- * then extend beyond the axis.
+ * Returns the centre of a mark on the axis, in CSS pixels. It is at the event, unless the mark would then extend beyond
+ * the axis.
  */
-export function getMarkCentre(mark: RecorderMark, position: (at: number) => number, width: number): number {
-  return Math.min(width - getMarkHalfWidth(mark), Math.max(getMarkHalfWidth(mark), position(mark.at) * width));
+export function getMarkCentre(mark: RecorderMark, toAxisFraction: (at: number) => number, axisWidth: number): number {
+  return Math.min(
+    axisWidth - getMarkHalfWidth(mark),
+    Math.max(getMarkHalfWidth(mark), toAxisFraction(mark.at) * axisWidth),
+  );
 }
 
-/**
- * Selects the labels that fit on the axis without overlapping. Bad news has priority, then later events. `position`
- * maps a time to a fraction from 0 to 1.
- */
+/** Selects the marks that fit on the axis without overlapping. Dangerous events have priority, then later events. */
 export function selectFittingMarks<T extends RecorderMark>(
   marks: readonly T[],
-  position: (at: number) => number,
-  width: number,
+  toAxisFraction: (at: number) => number,
+  axisWidth: number,
 ): readonly T[] {
   const occupiedRanges: [number, number][] = [];
   const selected = new Set<T>();
   // The sort is stable, so later marks stay first among those of equal danger.
   const byPriority = [...marks].reverse().sort((a, b) => Number(b.danger) - Number(a.danger));
   for (const mark of byPriority) {
-    const x = getMarkCentre(mark, position, width);
+    const x = getMarkCentre(mark, toAxisFraction, axisWidth);
     const halfWidth = getMarkHalfWidth(mark);
     if (occupiedRanges.some(([left, right]) => x + halfWidth > left && x - halfWidth < right)) continue;
     occupiedRanges.push([x - halfWidth, x + halfWidth]);

@@ -3,13 +3,11 @@
   import { formatTrialCells, listTrialNotes } from '../../../shared/text/proof-text.ts';
   import { proofWords } from '../../lab/words/proof.ts';
   import Mark from '../../parts/mark.svelte';
-  import { judgementMarks as marks } from './text.ts';
+  import { judgementMarks } from './text.ts';
 
   /**
-   * The table of a proof, in its card and its report. For each node it compares what the headline predicted with what
-   * happened when the node was killed.
-   * A `trial` here is the test of one node, and its `judgement` says whether the prediction was right. A node without a
-   * trial gets a row that says why.
+   * The table of a proof, in its side panel and in its report. For each node, it compares what the headline predicted
+   * with what happened when the node was killed. A node without a result gets a row that says why.
    */
   interface Props {
     proof: ProofView;
@@ -18,23 +16,23 @@
   }
   let { proof, isRunning }: Props = $props();
 
-  const text = proofWords.proof;
+  const tableWords = proofWords.proof;
   const nodes = $derived([...new Set([...proof.nodes, ...proof.skipped.map(({ node }) => node)])]);
   /** Returns the mark and the text of a node that has no result: it is being tested, is pending, or was not tested. */
   function describeUntestedNode(isCurrent: boolean, isPending: boolean, skipReason: string | undefined) {
-    if (isCurrent) return { mark: 'run', text: text.runs } as const;
-    if (isPending) return { mark: 'todo', text: text.waits } as const;
-    return { mark: 'stopped', text: text.notTried(skipReason) } as const;
+    if (isCurrent) return { mark: 'run', text: tableWords.runs } as const;
+    if (isPending) return { mark: 'todo', text: tableWords.waits } as const;
+    return { mark: 'stopped', text: tableWords.notTried(skipReason) } as const;
   }
 </script>
 
-<table aria-label={text.table}>
+<table aria-label={tableWords.table}>
   <thead>
     <tr>
-      <th scope="col">{text.columns.node}</th>
-      <th scope="col">{text.columns.predicted}</th>
-      <th scope="col">{text.columns.happened}</th>
-      <th scope="col" class="number">{text.columns.seconds}</th>
+      <th scope="col">{tableWords.columns.node}</th>
+      <th scope="col">{tableWords.columns.predicted}</th>
+      <th scope="col">{tableWords.columns.happened}</th>
+      <th scope="col" class="number">{tableWords.columns.seconds}</th>
     </tr>
   </thead>
   {#each nodes as node (node)}
@@ -53,20 +51,20 @@
     {:else}
       {@const cells = formatTrialCells(trial)}
       {@const notes = listTrialNotes(trial, proof.headline)}
-      {@const isRight = trial.judgement === 'right'}
+      {@const wasPredictionRight = trial.judgement === 'right'}
       <tbody class={trial.judgement}>
         <tr>
-          <th scope="row"><span><Mark kind={marks[trial.judgement]} />{node}</span></th>
+          <th scope="row"><span><Mark kind={judgementMarks[trial.judgement]} />{node}</span></th>
           <td>{cells.predicted}</td>
           <td>
-            {cells.happened}{#if isRight}<span class="unseen">, {cells.judgement}</span>{/if}
+            {cells.happened}{#if wasPredictionRight}<span class="unseen">, {cells.judgement}</span>{/if}
           </td>
           <td class="number">{cells.seconds}</td>
         </tr>
-        {#if notes.length > 0 || !isRight}
+        {#if notes.length > 0 || !wasPredictionRight}
           <tr>
             <td colspan="4" class="notes sub">
-              {#if !isRight}<b>{cells.judgement}</b>{/if}
+              {#if !wasPredictionRight}<b>{cells.judgement}</b>{/if}
               {#each notes as note (note)}<p>{note}</p>{/each}
             </td>
           </tr>

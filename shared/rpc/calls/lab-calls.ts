@@ -18,31 +18,30 @@ const actionInput = v.strictObject({
 
 /** The calls for labs, their nodes and members, and the runs that change them. */
 export const labCalls = {
-  /** Checks the input and fills in the defaults. Creates nothing. */
+  /** Validates a deploy request and fills in its defaults. Creates nothing. */
   'lab.check': requestInput,
   'lab.deploy': requestInput,
   /**
-   * Checks a file of the user without creating anything. `content` is in Base64, because the backend finds out the
+   * Validates a file of the user without creating anything. `content` is in Base64, because the backend detects the
    * encoding of the text.
    */
   'file.check': v.strictObject({
     content: v.pipe(v.string(), v.maxLength(1_048_576)),
     fileName: v.string(),
-    /** Where the file is, if that is known. It can then name a recipe as `./folder`. */
+    /** The file's path, if it is known. Only then can the file refer to a recipe as `./folder`. */
     path: v.optional(v.string()),
   }),
-  /**
-   * Returns the lab's view once all checks have finished. With `usage: false`, the nodes' usage is not measured. With
-   * `warnings: false`, warnings that need some time are not waited for.
-   */
+  /** Returns the lab's view once its observer has polled everything. */
   'lab.inspect': v.strictObject({
     lab: v.string(),
+    /** Whether to measure the nodes' resource usage. Default: true. */
     usage: v.optional(v.boolean()),
+    /** Whether to wait for the warnings that take time to detect. Default: true. */
     warnings: v.optional(v.boolean()),
-    /** Leaves out what was observed before, as a new process would. */
+    /** Whether to ignore what was observed before, and so see what a new process would see. Default: false. */
     afresh: v.optional(v.boolean()),
   }),
-  /** The lab as it was at a moment, in milliseconds of the backend's clock. */
+  /** Returns the lab's view at an earlier time, which is in milliseconds on the backend's clock. */
   'lab.past': v.strictObject({ lab: v.string(), at: v.pipe(v.number(), v.finite()) }),
   /** The commands that deploy a lab, or a recipe's default lab, as a POSIX shell script. */
   'lab.script': v.union([labNameInput, v.pick(requestInput, ['recipe', 'recipeVersion'])]),
@@ -50,23 +49,23 @@ export const labCalls = {
   'lab.documents': labNameInput,
   /** The engine's command templates for actions on the lab's nodes, as a user would type them. */
   'lab.nodeLines': labNameInput,
-  /** The actions after the deploy, with their states. Can be empty. */
+  /** The lab's follow-ups, with their states. */
   'lab.followUps': labNameInput,
-  /**
-   * Completes the lab, then runs the actions after the deploy: from the first one that has not run, or from
-   * number `from` (1 is the first).
-   */
+  /** Completes an unfinished lab, then runs its follow-ups. */
   'lab.finish': v.strictObject({
     lab: v.string(),
+    /** The number of the follow-up to start with, from 1. Default: the first that has not run. */
     from: v.optional(v.pipe(v.number(), v.integer(), v.minValue(1))),
   }),
-  /** Also removes the lab's snapshots, unless `keepSnapshots` is set. */
+  /** Destroys a lab. Also removes its snapshots, unless `keepSnapshots` is set. */
   'lab.destroy': v.strictObject({ lab: v.string(), keepSnapshots: v.optional(v.boolean()) }),
+  /** Stops, starts or restarts all nodes. */
   'lab.act': v.strictObject({ ...labAndForceFields, action: v.picklist(['stop', 'start', 'restart']) }),
+  /** Changes the state of one node, e.g. kills or pauses it. */
   'node.act': v.strictObject({ ...labAndForceFields, node: v.string(), action: v.picklist(nodeActions) }),
   /**
-   * Resolves node names and roles such as `leader` to nodes. With `port`, roles are those of the database that serves
-   * it.
+   * Resolves `words`, which are node names or roles such as `leader`, to nodes. With `port`, a role refers to the
+   * database that serves that port.
    */
   'node.resolve': v.strictObject({ lab: v.string(), words: v.array(v.string()), port: v.optional(v.number()) }),
   'member.add': labNameInput,
@@ -75,8 +74,8 @@ export const labCalls = {
   /** Runs an action of the recipe (`RecipeInfo.actions`). */
   'lab.action': actionInput,
   /**
-   * Returns the caution that the user must confirm before an action runs, or null. It throws the same refusal as the
-   * action would.
+   * Returns the caution that the user must confirm before an action runs, or null. If the action would be refused,
+   * throws that refusal.
    */
   'action.caution': actionInput,
   /**
@@ -86,9 +85,12 @@ export const labCalls = {
   'lab.possibleActions': v.strictObject({ lab: v.string(), node: v.optional(v.string()) }),
   'run.cancel': runIdInput,
   'run.retry': runIdInput,
+  /** Ends a failed run, and keeps what it has created. */
   'run.keep': runIdInput,
   'run.undo': runIdInput,
-  /** Returns the command line and output of one command, with its secrets unmasked. */
+  /**
+   * Returns the command line and output of one command of a step, with its secrets unmasked. `command` is its index.
+   */
   'run.reveal': v.strictObject({
     runId: v.string(),
     step: v.string(),
@@ -99,7 +101,7 @@ export const labCalls = {
 /** The results of {@link labCalls}. */
 export interface LabOutputs {
   'lab.check': LabRequest;
-  /** `warning` reports a side task that has failed, although the deploy is running. */
+  /** `warning` is set if the deploy has begun, but a task beside it has failed. */
   'lab.deploy': { readonly runId: string; readonly lab: string; readonly warning?: string };
   'file.check': CheckedFile;
   'lab.inspect': LabView;
@@ -118,7 +120,7 @@ export interface LabOutputs {
   'member.replace': { readonly runId: string };
   'lab.action': { readonly runId: string };
   'action.caution': { readonly caution: string | null };
-  /** Ids, as in `RecipeInfo.actions`. */
+  /** The ids of actions in `RecipeInfo.actions`. */
   'lab.possibleActions': readonly string[];
   'run.cancel': void;
   'run.retry': { readonly runId: string };

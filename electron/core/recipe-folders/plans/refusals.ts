@@ -19,7 +19,7 @@ import type { RemovalRequest } from '../../recipes/lab.ts';
 /** A lab together with the node that is to be removed from it. */
 export type MemberRemoval = LabContext & RemovalRequest;
 
-const refusal = (message: string, fix: string) => new LabError('input/invalid', message, { field: 'node', fix });
+const createRefusal = (message: string, fix: string) => new LabError('input/invalid', message, { field: 'node', fix });
 
 /**
  * Checks the size of a new lab from a recipe folder.
@@ -37,31 +37,30 @@ export function refuseWhileNodeUnfinished(lab: LabContext, node: string): void {
     ({ name, state, unfinished }) => name !== node && (state === 'created' || unfinished === true),
   );
   if (unfinishedNode !== undefined)
-    throw refusal(
+    throw createRefusal(
       `${unfinishedNode.name} has not finished joining.`,
       `Complete it first: ${quoteRemedy(view.name, { do: 'finish' })}`,
     );
 }
 
 /**
- * Refuses the removal of a node if the cluster could not continue without it, even with `force`.
+ * Refuses the removal of a node if the cluster could not continue without it. `force` does not override this.
  * @throws LabError 'input/invalid'
  */
-export function refuseUnsafeRemoval(file: RecipeFile, lab: MemberRemoval): void {
-  const { node, request } = lab;
-  const view = requireView(lab);
-  const { all: members } = getStepMembers(file, view);
+export function refuseUnsafeRemoval(recipeFile: RecipeFile, removal: MemberRemoval): void {
+  const { node, request } = removal;
+  const view = requireView(removal);
+  const { all: members } = getStepMembers(recipeFile, view);
   if (members.every((one) => one === node))
-    throw refusal(`${node} is the only member.`, `Destroy ${request.name} instead.`);
-  const fallsBelowMinimum = members.includes(node) && members.length <= file.nodes.min && lab.isReplaced !== true;
+    throw createRefusal(`${node} is the only member.`, `Destroy ${request.name} instead.`);
+  const fallsBelowMinimum =
+    members.includes(node) && members.length <= recipeFile.nodes.min && removal.isReplaced !== true;
   if (fallsBelowMinimum && shouldFormCluster(request))
-    throw refusal(`${file.title} needs at least ${file.nodes.min} nodes.`, 'Add a node first.');
-  refuseQuorumLoss(
-    view,
-    node,
-    view.databases.flatMap((one) => (hasVotes(one) ? [one.id] : [])),
-  );
-  for (const database of view.databases) if (!hasVotes(database)) refuseEndOfWrites(file, lab, database);
+    throw createRefusal(`${recipeFile.title} needs at least ${recipeFile.nodes.min} nodes.`, 'Add a node first.');
+  const votingDatabaseIds = view.databases.filter(hasVotes).map(({ id }) => id);
+  refuseQuorumLoss(view, node, votingDatabaseIds);
+  for (const database of view.databases)
+    if (!hasVotes(database)) refuseRemovalThatStopsWrites(recipeFile, removal, database);
 }
 
 /** Whether the node is the single primary of a database without voting. */
@@ -69,69 +68,83 @@ export const isOnlyPrimary = (database: DatabaseView, node: string): boolean =>
   !hasVotes(database) && getTally(database).leader === node;
 
 /** Refuses a removal after which a database without voting would accept no writes: no primary, or too few standbys. */
-function refuseEndOfWrites(
-  file: RecipeFile,
+function refuseRemovalThatStopsWrites(
+  recipeFile: RecipeFile,
   { node, request, isReplaced }: MemberRemoval,
   database: DatabaseView,
 ): void {
-  const { short, needsFollowers } = database;
-  const { theActive, backup } = getRolePhrases(database);
+  const { short: databaseTitle, needsFollowers } = database;
+  const { theActive: thePrimary, backup: standbyNoun } = getRolePhrases(database);
   const isPrimary = isOnlyPrimary(database, node);
   const [candidate] = listFollowersByIndex(database);
   if (isPrimary && candidate === undefined)
-    throw refusal(`${node} is ${theActive} of ${short}, and no ${backup} can take over.`, `Repair a ${backup} first.`);
+    throw createRefusal(
+      `${node} is ${thePrimary} of ${databaseTitle}, and no ${standbyNoun} can take over.`,
+      `Repair a ${standbyNoun} first.`,
+    );
   // Only the recipe's `leave` steps can make a failover manager switch over before the removal.
-  const canSwitchOver = file.leave.length > 0 && database.promotedBy !== undefined;
+  const hasFailoverManager = database.promotedBy !== undefined;
+  const canSwitchOver = recipeFile.leave.length > 0 && hasFailoverManager;
   if (isPrimary && !canSwitchOver) {
-    const promote = file.databases.find(({ id }) => id === database.id)?.promote ?? null;
-    const commandSuffix = promote === null ? '.' : `: ${quoteRemedy(request.name, actionRemedy(promote, candidate))}`;
-    throw refusal(`${node} is ${theActive} of ${short}.`, `Promote a ${backup} first${commandSuffix}`);
+    const promoteActionId = recipeFile.databases.find(({ id }) => id === database.id)?.promote ?? null;
+    const commandSuffix =
+      promoteActionId === null ? '.' : `: ${quoteRemedy(request.name, actionRemedy(promoteActionId, candidate))}`;
+    throw createRefusal(
+      `${node} is ${thePrimary} of ${databaseTitle}.`,
+      `Promote a ${standbyNoun} first${commandSuffix}`,
+    );
   }
-  // A replaced standby does not reduce the count, since its successor will acknowledge writes again.
+  // Replacing a standby does not reduce the number of standbys.
   if (isReplaced && !isPrimary) return;
   const acknowledgingStandbys = listReplicatingBackups(database).map((one) => one.node);
   // Removing the primary also costs a standby, because one is promoted.
   const losesStandby = isPrimary || acknowledgingStandbys.includes(node);
-  if (losesStandby && acknowledgingStandbys.length <= (needsFollowers?.count ?? 0))
-    throw refusal(
-      `Without ${node}, ${short} would have too few ${backup}s, so clients could no longer write.`,
+  const requiredStandbyCount = needsFollowers?.count ?? 0;
+  if (losesStandby && acknowledgingStandbys.length <= requiredStandbyCount)
+    throw createRefusal(
+      `Without ${node}, ${databaseTitle} would have too few ${standbyNoun}s, so clients could no longer write.`,
       'Add a node first.',
     );
 }
 
 /**
  * Refuses to form the cluster again from a node that may not have the newest data, because all other nodes would then
- * adopt its data. It lists the possible losses, each with `description` would be lost and what to do `instead`: the
- * cluster still has a quorum, another replica has a higher log index, or an index is unknown.
- * @throws LabError 'input/invalid' if there is a possible loss, unless `force` is set
+ * adopt its data.
+ * @throws LabError 'input/invalid' if writes could be lost, unless `force` is set
  */
 export function refuseStaleBootstrap({ id }: FileAction, request: ActionRequest): void {
   const node = request.node ?? '';
   const losses = requireView(request)
     .databases.filter(hasVotes)
-    .flatMap((database) => {
-      const { short, replicas } = database;
-      if (getTally(database).state === 'quorum')
-        return [
-          {
-            description: `${short} has a quorum, so ${node} would begin a second cluster`,
-            advice: 'Let it join that one.',
-          },
-        ];
-      const nodeIndex = findReplica(database, node)?.index ?? null;
-      return replicas.flatMap(({ node: other, kind, index }) => {
-        const isKnownNotNewer = nodeIndex !== null && index !== null && index <= nodeIndex;
-        if (other === node || kind === 'none' || isKnownNotNewer) return [];
-        return nodeIndex === null || index === null
-          ? {
-              description: `It is not known whether ${other} has writes that ${node} lacks`,
-              advice: 'Start all nodes first.',
-            }
-          : {
-              description: `${other} is at index ${index} of ${short}, and ${node} only at ${nodeIndex}`,
-              advice: 'Use the node with the highest index.',
-            };
-      });
-    });
-  acceptLosses(losses, getActionConsent(id, request), null);
+    .flatMap((database) => listBootstrapLosses(database, node));
+  acceptLosses(losses, getActionConsent(id, request), /* instead */ null);
+}
+
+/**
+ * Lists how writes of one database could be lost if its cluster were formed again from `node`: the cluster still has a
+ * quorum, another replica has a higher log index, or an index is unknown.
+ */
+function listBootstrapLosses(database: DatabaseView, node: string) {
+  const { short: databaseTitle, replicas } = database;
+  if (getTally(database).state === 'quorum')
+    return [
+      {
+        description: `${databaseTitle} has a quorum, so ${node} would begin a second cluster`,
+        advice: 'Let it join that one.',
+      },
+    ];
+  const nodeIndex = findReplica(database, node)?.index ?? null;
+  return replicas.flatMap(({ node: other, kind, index: otherIndex }) => {
+    const isKnownNotNewer = nodeIndex !== null && otherIndex !== null && otherIndex <= nodeIndex;
+    if (other === node || kind === 'none' || isKnownNotNewer) return [];
+    return nodeIndex === null || otherIndex === null
+      ? {
+          description: `It is not known whether ${other} has writes that ${node} lacks`,
+          advice: 'Start all nodes first.',
+        }
+      : {
+          description: `${other} is at index ${otherIndex} of ${databaseTitle}, and ${node} only at ${nodeIndex}`,
+          advice: 'Use the node with the highest index.',
+        };
+  });
 }

@@ -9,25 +9,31 @@ const storedTest = v.object({ hash: recipeHash, at: v.number(), result: recipeTe
 const maxTestResults = 200;
 
 /** How much of the test was run, from the smallest scope to the largest. */
-const scopes = ['part', 'quick', 'full'] as const;
+const scopesBySize = ['part', 'quick', 'full'] as const;
 
 /**
  * Stores the latest result of `quorate recipe test` for each version of a recipe, alongside the results of the other
  * trials.
  */
 export class RecipeTestResults {
-  readonly #lines: ResultLines<v.InferOutput<typeof storedTest>>;
+  readonly #resultLines: ResultLines<v.InferOutput<typeof storedTest>>;
 
-  /** @param file see `getResultsFilePath` @param approvals the store in which earlier releases saved these results */
+  /** @param approvals the store in which earlier releases saved these results */
   constructor(
-    file: string,
+    resultsFilePath: string,
     private readonly approvals: Pick<ApprovalStore, 'records'>,
   ) {
-    this.#lines = new ResultLines(file, { schema: storedTest, maxCount: maxTestResults, keyOf: ({ hash }) => hash });
+    this.#resultLines = new ResultLines(resultsFilePath, {
+      schema: storedTest,
+      maxCount: maxTestResults,
+      keyOf: ({ hash }) => hash,
+    });
   }
 
   find(hash: string): RecipeTestResult | undefined {
-    return [...this.#lines.list(), ...this.approvals.records().tests].find((one) => one.hash === hash)?.result;
+    const tests = this.#resultLines.list();
+    const testsOfEarlierReleases = this.approvals.records().tests;
+    return [...tests, ...testsOfEarlierReleases].find((test) => test.hash === hash)?.result;
   }
 
   /**
@@ -36,13 +42,15 @@ export class RecipeTestResults {
    * @throws Error of the file system
    */
   async store(hash: string, result: RecipeTestResult): Promise<void> {
-    const before = this.find(hash);
-    if (before && result.passed && scopes.indexOf(result.scope) < scopes.indexOf(before.scope)) return;
-    await this.#lines.add({ hash, at: result.endedAt, result });
+    const previousResult = this.find(hash);
+    const hasSmallerScope =
+      previousResult !== undefined && scopesBySize.indexOf(result.scope) < scopesBySize.indexOf(previousResult.scope);
+    if (result.passed && hasSmallerScope) return;
+    await this.#resultLines.add({ hash, at: result.endedAt, result });
   }
 
   /** Calls `onChange` after each change by any process. @returns a function that unsubscribes */
   watch(onChange: () => void): () => void {
-    return this.#lines.onChange(onChange);
+    return this.#resultLines.onChange(onChange);
   }
 }

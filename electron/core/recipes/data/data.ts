@@ -7,7 +7,7 @@ import type { LabContext } from '../lab.ts';
 
 /** How the contents of a database are saved and loaded in the product's own format. The key `data` of a recipe. */
 export interface RecipeData {
-  /** Id in `info.databases`. */
+  /** The id of the database in the recipe's `info.databases`. */
   readonly database: string;
   readonly accepts: readonly DataFeature[];
   readonly workspace?: WorkspaceSetup;
@@ -15,15 +15,15 @@ export interface RecipeData {
    * Reads the contents as they are at one moment, without the rows of test clients.
    * @throws LabError 'command/*' | 'source/unreadable'
    */
-  save(from: DataServer): Promise<DataContents & { readonly content: ByteChunks }>;
+  save(server: DataServer): Promise<DataContents & { readonly content: ByteChunks }>;
   /**
-   * Reads the files in the workspace, and changes nothing that clients see.
+   * Checks the user's files in the workspace, and changes nothing that clients see.
    * @throws LabError 'input/invalid' if this lab cannot load them
    */
-  check(on: DataServer, input: DataInput): Promise<CheckedData>;
+  check(server: DataServer, input: DataInput): Promise<CheckedData>;
   /**
-   * For a database whose members first stage the new data, and then all switch to it: returns the steps of that switch.
-   * They also complete a load that was interrupted after {@link LoadContext.noteSwitch}.
+   * Only for a database whose members first stage the new data, and then all replace their data with it. Returns the
+   * steps of that replacement, which can also complete an interrupted load.
    */
   readonly switchOver?: (lab: LabContext) => readonly Step[];
 }
@@ -37,11 +37,11 @@ export interface DataServer extends Pick<StepTaskContext, 'signal' | 'note'> {
 
 /** The files that the user wants to load. */
 export interface DataInput {
-  /** Their names, for messages. */
+  /** The names of the files as one phrase, for messages. */
   readonly name: string;
   /** Whether they are loaded on top of the present data. */
   readonly add: boolean;
-  /** @throws LabError 'input/invalid' unless each node has this memory limit */
+  /** @throws LabError 'input/invalid' unless each node's memory limit is at least this high */
   readonly requireMemory: (memoryMiB: number) => void;
 }
 
@@ -55,13 +55,13 @@ export interface CheckedData {
   plan(context: LoadContext): DataLoad;
 }
 
-/** The lab when a load begins, and what the backend provides for it. */
+/** The state of the lab when a load begins, and the services that the backend provides for the load. */
 export interface LoadContext {
   readonly lab: LabContext;
   /** The node that accepts writes. */
   readonly writer: string;
   /**
-   * The backup file on this computer for the data that the load replaces. It must be written before anything is
+   * The file on this computer that backs up the data which the load replaces. It must be written before anything is
    * replaced.
    */
   readonly earlierData: { write(content: ByteChunks): Promise<void>; read(): ByteChunks };
@@ -69,9 +69,9 @@ export interface LoadContext {
   openWorkspace(node: string): Promise<DataWorkspace>;
   /**
    * Adds findings that were made after the check (errors, notes, what was left out) to the result of the load.
-   * @throws LabError 'input/invalid' if the findings show a loss of data, unless the user ignores errors
+   * @throws LabError 'input/invalid' if the findings show a loss of data, unless the user has chosen to ignore errors
    */
-  report(found: DataDescription): void;
+  report(findings: DataDescription): void;
   /**
    * Stores whether the replacement of the data has begun. If Quorate is interrupted after that, `quorate finish` has to
    * wait for the replacement, or complete it.
@@ -81,7 +81,7 @@ export interface LoadContext {
 
 /** The steps of a load, in this order. */
 export interface DataLoad {
-  /** Steps that change nothing that clients see, so a cancellation interrupts them. */
+  /** Steps that change nothing that clients see, so a cancellation may interrupt them. */
   readonly prepare: readonly Step[];
   /**
    * Steps that replace the data atomically. Wherever they stop, even by `kill -9`, the database has either its old
@@ -91,19 +91,16 @@ export interface DataLoad {
   /** Steps that fail if the product cannot work with the new contents. */
   readonly confirm: readonly Step[];
   /**
-   * Returns the steps that restore the old contents, or none if it is certain that they were not replaced.
-   * @param writer the node that accepts writes by then
+   * Returns the steps that roll back to the old contents, or none if it is certain that they were not replaced.
+   * @param writableNode the node that accepts writes by then
    */
-  rollBack(writer: string): readonly Step[];
+  rollBack(writableNode: string): readonly Step[];
 }
 
 /** The timeout of one command that reads or writes all data. */
 export const dataTimeoutMs = 2 * 60 * 60_000;
 
-/**
- * Wraps a load command in a lock, so that it waits for an earlier load in the same node. A load keeps running if
- * Quorate is killed.
- */
+/** Wraps a load command in a lock, because an earlier load can still be running in the node if Quorate was killed. */
 export const withLoadLock = (command: NodeCommand): NodeCommand => ({
   ...command,
   words: ['flock', '--close', '/var/tmp', ...command.words],

@@ -19,8 +19,8 @@ export interface SettledState {
 /** Captures from a view what is currently working in a lab. */
 export function captureSettledState(view: LabView): SettledState {
   const quorums = view.databases.map((database) => [database.id, getQuorum(database)] as const);
-  // Ignore members whose node is not running or is disconnected: a restore does not wait for the product to notice that
-  // they are gone.
+  // Ignore members whose node is not running or is disconnected, so that a restore does not wait for the product to
+  // notice that they are gone.
   const unavailableNodes = view.nodes.filter(({ state, cut }) => state !== 'running' || cut).map(({ name }) => name);
   const availableMembers = view.members.filter(({ name, answers }) => answers && !unavailableNodes.includes(name));
   return {
@@ -41,23 +41,31 @@ const listConnectedChassis = ({ logical }: LabView) =>
  * does.
  */
 export function describeUnsettledState(settled: SettledState, view: LabView): string | null {
-  const { leading, answering, members, chassis = [] } = settled;
+  const {
+    leading: databasesWithLeader,
+    answering: respondingCountByDatabase,
+    members: statusByMember,
+    chassis: connectedChassis = [],
+  } = settled;
   for (const database of view.databases) {
     const quorum = getQuorum(database);
-    if (leading.includes(database.id) && quorum.leader === null) return `${database.short} has no leader yet`;
-    const respondingBefore = answering[database.id] ?? 0;
+    if (databasesWithLeader.includes(database.id) && quorum.leader === null)
+      return `${database.short} has no leader yet`;
+    const respondingBefore = respondingCountByDatabase[database.id] ?? 0;
     if (quorum.answering < respondingBefore)
       return `${database.short}: ${quorum.answering} of ${respondingBefore} servers respond`;
   }
-  for (const [name, status] of Object.entries(members)) {
+  for (const [name, expectedStatus] of Object.entries(statusByMember)) {
     const member = view.members.find((one) => one.name === name);
     const currentStatus = member?.answers === true ? member.status : null;
-    if (currentStatus !== status) return `${name} is ${currentStatus ?? 'not listed yet'}, expected ${status}`;
+    if (currentStatus !== expectedStatus)
+      return `${name} is ${currentStatus ?? 'not listed yet'}, expected ${expectedStatus}`;
   }
   // A chassis that is not connected has no flows, and forwards no packets.
-  const unconnectedChassis = chassis.filter((name) => !listConnectedChassis(view).includes(name));
+  const unconnectedChassis = connectedChassis.filter((name) => !listConnectedChassis(view).includes(name));
   if (unconnectedChassis.length > 0) return `the chassis is not connected yet on ${unconnectedChassis.join(', ')}`;
-  // The databases that had a leader, but are not in the view at all yet.
-  const missingDatabaseIds = leading.filter((id) => !view.databases.some((database) => database.id === id));
-  return missingDatabaseIds.length === 0 ? null : `no response yet from ${missingDatabaseIds.join(', ')}`;
+  const unobservedDatabaseIds = databasesWithLeader.filter(
+    (id) => !view.databases.some((database) => database.id === id),
+  );
+  return unobservedDatabaseIds.length === 0 ? null : `no response yet from ${unobservedDatabaseIds.join(', ')}`;
 }

@@ -20,8 +20,8 @@ export interface ListedSidecar {
 export interface NamedSidecar extends SidecarSpec {
   readonly name: string;
   /**
-   * Whether the sidecar gets its own network namespace, with only `lo`, instead of joining the node's. This is used for
-   * kernel checks, and to store the faults of a stopped node.
+   * Whether the sidecar gets its own network namespace, with only `lo`, instead of joining the node's. This is for
+   * sidecars that test the kernel, and for those that only hold the link faults of a stopped node.
    */
   readonly isIsolated?: boolean;
   /**
@@ -53,9 +53,15 @@ const buildSidecarLabels = ({ node, purpose, labels }: SidecarSpec) => ({
   ...labels,
 });
 
-/** Creates a sidecar container, which removes itself on exit and does not log its output. Returns its id. */
-export async function createSidecar(api: DockerApi, kind: 'docker' | 'podman', spec: NamedSidecar): Promise<string> {
-  const body: ContainerCreateOptions = {
+/**
+ * Creates a sidecar container, and returns its id. The container removes itself on exit, and does not log its output.
+ */
+export async function createSidecar(
+  api: DockerApi,
+  engineKind: 'docker' | 'podman',
+  spec: NamedSidecar,
+): Promise<string> {
+  const createOptions: ContainerCreateOptions = {
     name: spec.name,
     Image: spec.image,
     Cmd: [...spec.command],
@@ -65,16 +71,16 @@ export async function createSidecar(api: DockerApi, kind: 'docker' | 'podman', s
     AttachStdin: true,
     HostConfig: {
       NetworkMode: await getNetworkMode(api, spec),
-      ...buildCapabilityConfig(spec.needs, kind),
+      ...buildCapabilityConfig(spec.needs, engineKind),
       Init: true,
       AutoRemove: true,
-      Ulimits: [buildUlimit('nofile'), ...(kind === 'podman' ? [buildUlimit('nproc')] : [])],
+      Ulimits: [buildUlimit('nofile'), ...(engineKind === 'podman' ? [buildUlimit('nproc')] : [])],
       LogConfig: { Type: 'none', Config: {} },
     },
   };
-  // This call takes no signal: the engine would create the container anyway, and nobody would remove it.
+  // This call cannot be cancelled, because the engine would create the container anyway, and nobody would remove it.
   const container = await api.withClient({ purpose: `create ${spec.name}`, timeout: 60_000 }, (docker) =>
-    docker.createContainer(body),
+    docker.createContainer(createOptions),
   );
   return container.id;
 }
@@ -112,19 +118,16 @@ export function formatSidecarCommand(cli: string, spec: NamedSidecar): string {
   return `${cli} ${leadingArgs} --network ${network} ${trailingArgs}`;
 }
 
-/**
- * Kills and removes a sidecar. Resolves when it is gone, even if it was already removing itself.
- * @param id its id or name
- */
-export async function removeSidecar(api: DockerApi, id: string): Promise<void> {
+/** Kills and removes a sidecar. Resolves when it is gone, even if it was already removing itself. */
+export async function removeSidecar(api: DockerApi, idOrName: string): Promise<void> {
   const options = { purpose: 'remove a sidecar', acceptedStatuses: [404], timeout: 60_000 };
   try {
-    await api.withClient(options, (docker) => docker.getContainer(id).remove({ force: true }));
+    await api.withClient(options, (docker) => docker.getContainer(idOrName).remove({ force: true }));
   } catch (error) {
-    // These two errors mean that the sidecar is already exiting or being removed, so wait until it is gone.
-    if (!(error instanceof LabError) || (error.code !== 'engine/conflict' && error.code !== 'node/not-running'))
-      throw error;
-    await api.withClient(options, (docker) => docker.getContainer(id).wait({ condition: 'removed' }));
+    const isAlreadyEnding =
+      error instanceof LabError && (error.code === 'engine/conflict' || error.code === 'node/not-running');
+    if (!isAlreadyEnding) throw error;
+    await api.withClient(options, (docker) => docker.getContainer(idOrName).wait({ condition: 'removed' }));
   }
 }
 

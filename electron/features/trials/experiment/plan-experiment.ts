@@ -13,18 +13,17 @@ import { resolveExperiment } from './preview.ts';
 
 /**
  * Validates an experiment against a lab, creates the trial's record, and plans the run.
- * @param dependencies `open` tracks the trials that have not been cleaned up yet
- * @throws LabError 'input/*' with all validation errors (`errors`) | 'lab/busy', before anything is changed
+ * @throws LabError before anything is changed: 'lab/busy', or 'input/*' with all validation errors
  */
 export async function planExperiment(
   deps: RunsDeps,
-  name: string,
+  labName: string,
   namedExperiment: NamedExperiment,
-  dependencies: ExperimentRunDependencies & { readonly open: OpenTrials },
+  experimentOptions: ExperimentRunDependencies & { readonly open: OpenTrials },
 ): Promise<RunPlan> {
-  const lab = await readTrialLab(deps, name);
-  await dependencies.open.assertNoOtherTrial(name, lab.found);
-  const resolved = resolveExperiment(deps, lab, namedExperiment, dependencies.force);
+  const lab = await readTrialLab(deps, labName);
+  await experimentOptions.open.assertNoOtherTrial(labName, lab.found);
+  const resolved = resolveExperiment(deps, lab, namedExperiment, experimentOptions.force);
   const { isUpgrade } = namedExperiment;
   const [firstError] = resolved.errors;
   // An upgrade's schedule is generated, so report the error without a position in a file.
@@ -39,15 +38,15 @@ export async function planExperiment(
     clients: listServingNodes(lab),
     leaders: listInitialLeaders(lab),
   });
-  const run = new ExperimentRun(
-    new Trial(deps, lab, { ...record, ...(isUpgrade && { isUpgrade }) }, dependencies.open),
+  const experimentRun = new ExperimentRun(
+    new Trial(deps, lab, { ...record, ...(isUpgrade ? { isUpgrade } : {}) }, experimentOptions.open),
     resolved,
-    dependencies,
+    experimentOptions,
   );
   const title = `Experiment: ${resolved.experiment.title}`;
   return {
-    ...buildTrialRunPlan(deps, { kind: 'experiment', lab: name, title }, run),
-    getExperimentView: () => run.view,
+    ...buildTrialRunPlan(deps, { kind: 'experiment', lab: labName, title }, experimentRun),
+    getExperimentView: () => experimentRun.view,
   };
 }
 

@@ -33,6 +33,7 @@ export function requireSuccess(
   throw new LabError('command/failed', `${title} ended with exit code ${exitCode} on ${node}.`, { detail });
 }
 
+/** Prints the name of each service that it stops. */
 const stopActiveScript = `for service in $services; do
   if systemctl is-active "$service" >/dev/null; then systemctl stop "$service" >&2; echo "$service"; fi
 done`;
@@ -40,25 +41,29 @@ done`;
 const startScript = 'for service in $services; do systemctl start "$service"; done';
 
 /**
- * Stops those of the services that are running on the nodes, in reverse order, since later ones may depend on earlier
- * ones. The lab's `repair` starts them again.
+ * Stops those of the services that are running on the nodes. They stop in reverse order, since later ones may depend on
+ * earlier ones. The lab's `repair` starts them again in the original order.
  */
 export function stopServices(lab: TestedLab, nodes: readonly string[], services: readonly string[]): Promise<void> {
-  // Builds a script call with the service names in reverse order. The stop script prints the services as it stops them,
-  // so reversing that output gives the start script the original order.
   const buildScriptCall = (text: string, names: readonly string[]): ScriptCall => ({
     text,
     user: null,
     kind: 'node',
-    values: { services: names.toReversed().join(' ') },
+    values: { services: names.join(' ') },
   });
-  const stopped = new Map<string, readonly string[]>();
+  const stoppedServicesByNode = new Map<string, readonly string[]>();
   const stopOn = async (node: string) => {
-    const output = await runScriptOrThrow(lab, node, 'systemctl stop', buildScriptCall(stopActiveScript, services));
-    stopped.set(node, output.trim().split('\n'));
+    const output = await runScriptOrThrow(
+      lab,
+      node,
+      'systemctl stop',
+      buildScriptCall(stopActiveScript, services.toReversed()),
+    );
+    stoppedServicesByNode.set(node, output.trim().split('\n'));
   };
   const startOn = async (node: string) => {
-    await runScriptOrThrow(lab, node, 'systemctl start', buildScriptCall(startScript, stopped.get(node) ?? []));
+    const startOrder = (stoppedServicesByNode.get(node) ?? []).toReversed();
+    await runScriptOrThrow(lab, node, 'systemctl start', buildScriptCall(startScript, startOrder));
   };
   return lab.change(
     () => waitForAll(nodes.map(stopOn)),

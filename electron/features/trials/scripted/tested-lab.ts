@@ -10,25 +10,25 @@ import { getIdleHeadline } from '../checks/prediction.ts';
 import { waitForRunSteps, type RecipeTestBackend, type ScriptCall } from './backend.ts';
 import { TrialFaults, type BreakableLab, type FaultRecordStore } from '../faults/trial-faults.ts';
 
-/** How long a headline must stay the same before a test relies on it (`isSteady`). */
+/** How long a headline must stay the same before a test relies on it. */
 const stableHeadlineMs = 3000;
 
-/** The interval for polling a condition that depends on the time. */
+/** The interval for polling conditions that can change without a new view. */
 const pollIntervalMs = 200;
 
 /**
- * A recipe test's handle on a live lab. It tracks the latest view and whether the headline is stable, runs scripts and
- * faults, and remembers the faults that are still to be ended.
+ * A recipe test's handle on a live lab. It tracks the latest view and whether the headline is stable, runs scripts,
+ * injects faults, and remembers the faults that are still to be repaired.
  */
 export class TestedLab {
-  /** The notes that the steps of the last run reported. */
+  /** The notes of the steps of the last run. */
   lastNotes: readonly string[] = [];
-  readonly #changes = new ConditionWaiter(pollIntervalMs);
+  readonly #waiter = new ConditionWaiter(pollIntervalMs);
   #faults: TrialFaults;
   readonly #unwatch: () => void;
   #view: LabView;
-  #verdict: Verdict;
-  #changedAt: Millis = Date.now();
+  #headline: Verdict;
+  #lastChangeAt: Millis = Date.now();
 
   /** @param timeoutFactor the timeout factor of the lab's engine */
   private constructor(
@@ -39,14 +39,14 @@ export class TestedLab {
   ) {
     this.#view = initialView;
     this.#faults = createRpcFaults(backend, initialView.name);
-    this.#verdict = getIdleHeadline(initialView);
+    this.#headline = getIdleHeadline(initialView);
     const destroyedError = new LabError('internal', `${initialView.name} was destroyed during the test.`);
     this.#unwatch = backend.client.subscribe(
       'lab',
       { lab: initialView.name, usage: false },
       (view) => this.#onView(view),
       // When the subscription ends, all waits fail. Unless the engine has failed, the lab is taken to be gone.
-      (error) => this.#changes.end(error?.code.startsWith('engine/') === true ? fromWireError(error) : destroyedError),
+      (error) => this.#waiter.end(error?.code.startsWith('engine/') === true ? fromWireError(error) : destroyedError),
     );
   }
 
@@ -66,17 +66,17 @@ export class TestedLab {
   }
 
   get verdict(): Verdict {
-    return this.#verdict;
+    return this.#headline;
   }
 
   /** Whether the headline has stayed the same for a while, and nothing was done to the lab meanwhile. */
   get isSteady(): boolean {
-    return Date.now() - this.#changedAt >= stableHeadlineMs;
+    return Date.now() - this.#lastChangeAt >= stableHeadlineMs;
   }
 
   /** When the headline last changed, or something was last done to the lab. */
   get changedAt(): Millis {
-    return this.#changedAt;
+    return this.#lastChangeAt;
   }
 
   /** The nodes that are running and connected. */
@@ -85,23 +85,25 @@ export class TestedLab {
   }
 
   /**
-   * The {@link usableNodes} on which a client of this cluster can run. That excludes auxiliary nodes such as a load
-   * balancer, and nodes whose server belongs to another cluster (`foreign`).
+   * The {@link usableNodes} on which a client of this cluster can run. That excludes auxiliary nodes, and nodes whose
+   * server belongs to another cluster.
    */
   get members(): readonly string[] {
     const { nodes, databases } = this.#view;
-    const nonMembers = [
+    const excludedNodes = [
       ...nodes.filter(({ auxiliary }) => auxiliary !== undefined).map(({ name }) => name),
-      ...databases.flatMap(({ replicas }) => replicas.filter(({ foreign }) => foreign).map(({ node }) => node)),
+      ...databases.flatMap(({ replicas }) =>
+        replicas.filter(({ foreign: isInOtherCluster }) => isInOtherCluster).map(({ node }) => node),
+      ),
     ];
-    return this.usableNodes.filter((node) => !nonMembers.includes(node));
+    return this.usableNodes.filter((node) => !excludedNodes.includes(node));
   }
 
   get client(): RecipeTestBackend['client'] {
     return this.backend.client;
   }
 
-  /** Whether there are faults for {@link repair} to end. */
+  /** Whether there are faults to {@link repair}. */
   get isBroken(): boolean {
     return this.#faults.hasRecordedFaults;
   }
@@ -112,7 +114,7 @@ export class TestedLab {
    * @throws LabError 'cancelled'
    */
   waitUntil(timeoutMs: number, isMet: () => boolean | Promise<boolean>): Promise<boolean> {
-    return this.#changes.waitAtMost(this, timeoutMs, isMet);
+    return this.#waiter.waitAtMost(this, timeoutMs, isMet);
   }
 
   /** Runs a script in a node. @param timeoutMs is multiplied by {@link timeoutFactor} */
@@ -132,35 +134,35 @@ export class TestedLab {
       await ('links' in faults
         ? client.call('links.set', { lab, ...faults })
         : client.call('links.partition', { lab, ...faults }));
-      // Record the link faults to restore on repair: none (`[]`). Do so only after the injection has succeeded, because
-      // an engine that does not support link faults cannot heal them either.
+      // Record that the lab had no link faults before, so that a repair heals all links. Do so only after the injection
+      // has succeeded, because an engine that cannot inject link faults cannot heal them either.
       await this.#faults.prepareLinkFaults([]);
     });
   }
 
   /**
    * Makes a change to the lab, after which the headline has to become stable again.
-   * @param repair undoes the change, and is run by {@link repair}
+   * @param undo is run by {@link repair}
    */
-  async change(work: () => Promise<unknown>, repair?: () => Promise<void>): Promise<void> {
+  async change(work: () => Promise<unknown>, undo?: () => Promise<void>): Promise<void> {
     await work();
-    if (repair !== undefined) this.#faults.addUndo(repair);
-    this.#changedAt = Date.now();
+    if (undo !== undefined) this.#faults.addUndo(undo);
+    this.#lastChangeAt = Date.now();
   }
 
-  /** Ends all faults. */
+  /** Repairs all faults. */
   async repair(): Promise<void> {
     const faults = this.#faults;
     this.forgetFaults();
     if (faults.hasRecordedFaults) await this.change(() => faults.end());
   }
 
-  /** Forgets the faults without ending them, e.g. because their node is being removed. */
+  /** Forgets the faults without repairing them, e.g. because their node is being removed. */
   forgetFaults(): void {
     this.#faults = createRpcFaults(this.backend, this.name);
   }
 
-  /** Starts a run, and waits for its end. @throws LabError of the run */
+  /** Starts a run, and waits for its end. @throws LabError if the run fails */
   async perform<T extends { readonly runId: string }>(
     start: (client: RecipeTestBackend['client']) => Promise<T>,
   ): Promise<T> {
@@ -188,17 +190,17 @@ export class TestedLab {
 
   #onView(view: LabView): void {
     const getHeadlineKey = ({ text, expendable, healthy }: Verdict) => JSON.stringify([text, expendable, healthy]);
-    const verdict = getIdleHeadline(view);
-    if (getHeadlineKey(verdict) !== getHeadlineKey(this.#verdict)) this.#changedAt = Date.now();
+    const headline = getIdleHeadline(view);
+    if (getHeadlineKey(headline) !== getHeadlineKey(this.#headline)) this.#lastChangeAt = Date.now();
     this.#view = view;
-    this.#verdict = verdict;
-    this.#changes.notify();
+    this.#headline = headline;
+    this.#waiter.notify();
   }
 }
 
 /**
- * Creates a fault injector that uses the same RPC calls as a user. Its record stays in memory, since `quorate finish`
- * removes the whole lab of an interrupted test.
+ * Creates a fault injector that uses the same RPC calls as a user. Its record of the faults is not stored on disk,
+ * since `quorate finish` removes the whole lab of an interrupted test.
  */
 function createRpcFaults({ client, engine }: RecipeTestBackend, lab: string): TrialFaults {
   const store = {
@@ -216,7 +218,8 @@ function createRpcFaults({ client, engine }: RecipeTestBackend, lab: string): Tr
       if (container === undefined) return null;
       const act = async (action: NodeAction) =>
         void (await client.call('node.act', { lab, node, action, force: true }));
-      return { state: container.state, cut: container.attached.length === 0, act };
+      const hasNoNetwork = container.attached.length === 0;
+      return { state: container.state, cut: hasNoNetwork, act };
     },
   };
   return new TrialFaults(breakable, store);

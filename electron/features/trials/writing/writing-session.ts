@@ -12,15 +12,15 @@ import { runBackgroundTrial } from './leftover-rows.ts';
 import type { WritingCoordinator } from './writing-coordinator.ts';
 import { WritingClientPool } from './writing-client-pool.ts';
 
-/**
- * `tick`: the interval between two polls of the lab. `settle`: the timeout for the last writes before a pause, and also
- * the timeout for checking those writes.
- */
-const durationsMs = { tick: 250, settle: 4000 } as const;
+/** The interval between two passes of the session's loop. */
+const tickIntervalMs = 250;
+
+/** When the writes stop: the timeout for the pending writes, and again for checking them. */
+const drainTimeoutMs = 4000;
 
 /**
- * The kinds of run for which the trial has to end, each with the reason shown meanwhile. A new trial begins afterwards,
- * and continues the counts.
+ * The kinds of run for which the trial has to end, each with the wait reason that is shown meanwhile. A new trial
+ * begins afterwards, and continues the counts.
  */
 const runsThatEndTrial: Readonly<Record<string, WritingWait>> = {
   drill: 'trial',
@@ -37,7 +37,7 @@ export interface WritingSessionDependencies {
   readonly coordinator: WritingCoordinator;
   /** Whether a run of any process holds the lab's lock. */
   readonly isChanging: () => Promise<boolean>;
-  /** The maximum number of writes that the ledger tracks. */
+  /** The maximum number of writes that the write ledger tracks. */
   readonly maxTrackedWrites: number;
   /** Called several times a second, so that the view can be published. */
   readonly onTick: () => void;
@@ -49,33 +49,33 @@ export interface WritingSessionDependencies {
  * failover could lose them).
  *
  * Before a run changes the lab, it announces itself through the coordinator, and the session acknowledges that once it
- * is ready. Depending on the kind of run, the session continues, pauses or ends its current trial. The session
- * therefore consists of one or more trials, which share the counts.
+ * is ready. Depending on the kind of run, the session continues to write, suspends its writes, or ends its current
+ * trial. A session therefore consists of one or more trials, which share the counts.
  */
 export class WritingSession {
   readonly #startedAt = Date.now();
   readonly #ledger: WriteLedger;
-  readonly #changes = new ConditionWaiter(durationsMs.tick);
-  #writers: WritingClientPool | null = null;
+  readonly #waiter = new ConditionWaiter(tickIntervalMs);
+  #clientPool: WritingClientPool | null = null;
   #id: string | null = null;
   /**
-   * Why the writes are paused, or null. `copies` means that the ledger is full, so the writes wait until the replicas
-   * have caught up.
+   * Why the writes are suspended, or null. `copies` means that the write ledger is full, so the writes wait until the
+   * replicas have caught up.
    */
-  #waitsFor: WritingWait | null = null;
+  #waitReason: WritingWait | null = null;
   /**
    * Whether a run is changing the lab. No rows are removed then, because that could disturb the run's comparison of
    * replicas.
    */
   #isRunInProgress = false;
   #isStopped = false;
-  #checking: Promise<void> = Promise.resolve();
+  #currentCheck: Promise<void> = Promise.resolve();
   /** The at-risk counts at the end of the last trial, which the view shows once the session has ended. */
   #lastRisks: Pick<WritingView, 'atRisk' | 'risks'> = { atRisk: null, risks: [] };
-  #end: { readonly at: number; readonly problem: string | null } | null = null;
+  #ending: { readonly at: number; readonly problem: string | null } | null = null;
 
-  constructor(private readonly parts: WritingSessionDependencies) {
-    this.#ledger = new WriteLedger(parts.maxTrackedWrites);
+  constructor(private readonly dependencies: WritingSessionDependencies) {
+    this.#ledger = new WriteLedger(dependencies.maxTrackedWrites);
   }
 
   /** The session's id, which is part of each of its rows. Null until it has begun to write. */
@@ -85,42 +85,42 @@ export class WritingSession {
 
   view(): WritingView {
     const { total, pauses, unchecked, spans, risks, tracked } = this.#ledger;
-    // `tracked` holds the writes that can still be lost, and `unchecked` counts those that were dropped without a
-    // check. `isCountFresh` says, for the counts of lost and at-risk writes, whether a recent check backs that count.
-    const isAllChecked = tracked.length === 0 && total.acknowledged > unchecked;
-    const isCountFresh = this.#writers?.freshCounts ?? { lost: false, atRisk: false };
+    // The ledger tracks a write while it can still be lost, but may also drop it unchecked.
+    const areWritesKnownSafe = tracked.length === 0 && total.acknowledged > unchecked;
+    const isCountFresh = this.#clientPool?.freshCounts ?? { lost: false, atRisk: false };
     const atRisk = risks.reduce((sum, { count }) => sum + count, 0);
-    const state = this.#state();
-    // While the session waits, nothing is written, so the last check is still valid. `isListed` means that this check
-    // found the write's row.
-    const wasChecked = state === 'waiting' && tracked.length > 0 && tracked.every(({ isListed }) => isListed);
+    const state = this.#getState();
+    // While the writes are suspended, the last check stays valid.
+    const didLastCheckFindAll = state === 'waiting' && tracked.length > 0 && tracked.every(({ isListed }) => isListed);
+    const isLostCountKnown = total.lost > 0 || isCountFresh.lost || areWritesKnownSafe || didLastCheckFindAll;
+    const isAtRiskCountKnown = isCountFresh.atRisk || atRisk > 0;
     return {
       state,
-      waitsFor: state === 'waiting' ? this.#waitsFor : null,
+      waitsFor: state === 'waiting' ? this.#waitReason : null,
       startedAt: this.#startedAt,
-      endedAt: this.#end?.at ?? null,
+      endedAt: this.#ending?.at ?? null,
       ...total,
       // A count of 0 is only shown if a check backs it.
-      lost: total.lost > 0 || isCountFresh.lost || isAllChecked || wasChecked ? total.lost : null,
-      ...(state === 'ended' ? this.#lastRisks : { atRisk: isCountFresh.atRisk || atRisk > 0 ? atRisk : null, risks }),
+      lost: isLostCountKnown ? total.lost : null,
+      ...(state === 'ended' ? this.#lastRisks : { atRisk: isAtRiskCountKnown ? atRisk : null, risks }),
       unchecked,
-      clients: this.#writers?.clients(isCountFresh) ?? [],
+      clients: this.#clientPool?.clients(isCountFresh) ?? [],
       pause: pauses.last,
       longestPause: pauses.longest,
       spans,
-      problem: this.#end?.problem ?? null,
+      problem: this.#ending?.problem ?? null,
     };
   }
 
   /** Runs the session until it is stopped or fails. A failure is not thrown, but reported in the view. */
   async run(): Promise<void> {
-    const { deps, lab, isChanging } = this.parts;
+    const { deps, lab, isChanging } = this.dependencies;
     let problem: string | null = null;
     try {
       while (!this.#isStopped) {
         if (!(await isChanging())) problem = await this.#runTrial(await readTrialLab(deps, lab));
         else {
-          this.#waitsFor ??= 'change';
+          this.#waitReason ??= 'change';
           await this.#tick();
         }
       }
@@ -128,19 +128,19 @@ export class WritingSession {
       const { code, message } = toWireError(error);
       problem = code === 'input/unknown' ? `${lab} was destroyed.` : message;
     }
-    this.#end = { at: Date.now(), problem };
+    this.#ending = { at: Date.now(), problem };
   }
 
   stop(): void {
     this.#isStopped = true;
-    this.#changes.notify();
+    this.#waiter.notify();
   }
 
-  #state(): WritingState {
+  #getState(): WritingState {
     const { acknowledged, failed } = this.#ledger.total;
-    if (this.#end !== null) return 'ended';
+    if (this.#ending !== null) return 'ended';
     if (this.#isStopped) return 'stopping';
-    if (this.#waitsFor !== null) return 'waiting';
+    if (this.#waitReason !== null) return 'waiting';
     const hasNoResultYet = acknowledged + failed === 0 && this.#ledger.pauses.last === null;
     return hasNoResultYet ? 'starting' : 'writing';
   }
@@ -150,19 +150,18 @@ export class WritingSession {
    * @returns why test rows remain in the database afterwards, or null
    */
   async #runTrial(lab: TrialLab): Promise<string | null> {
-    const { deps, coordinator, isChanging, lab: name } = this.parts;
+    const { deps, coordinator, isChanging, lab: labName } = this.dependencies;
     const record = createTrialRecord('writing', lab.found);
     // Reuse the id of an earlier session that left rows, so that they are removed along with this session's.
-    // `coordinator.open` holds the records of sessions that are running or have left rows.
-    const earlierSession = await coordinator.open.find(name, () => Promise.resolve(lab.found));
+    const earlierSession = await coordinator.open.find(labName, () => Promise.resolve(lab.found));
     this.#id ??= earlierSession?.isRunning === false ? earlierSession.record.id : record.id;
     const trial = new Trial(deps, lab, { ...record, id: this.#id }, coordinator.open);
     let interruptingRun: string | null = null;
     return runBackgroundTrial(trial, {
       schedule: async () => {
-        await coordinator.acknowledge(name);
+        await coordinator.acknowledge(labName);
         // Check the lock again, because a run that began before the record was stored has not announced itself.
-        if (!(await isChanging())) interruptingRun = await this.#write(trial);
+        if (!(await isChanging())) interruptingRun = await this.#writeUntilInterrupted(trial);
       },
       // These two runs discard the lab's data, and the rows with it.
       shouldRemoveRows: () => interruptingRun !== 'destroy' && interruptingRun !== 'restore-snapshot',
@@ -175,127 +174,128 @@ export class WritingSession {
    * if one is due.
    * @returns the kind of the run that ends the trial, or null
    */
-  async #write(trial: Trial): Promise<string | null> {
-    const { deps, lab, name, record } = trial;
+  async #writeUntilInterrupted(trial: Trial): Promise<string | null> {
+    const { deps, lab, name: labName, record } = trial;
     const latest: { view: LabView | null } = { view: lab.view };
-    const stopViews = subscribeToLabViews(
+    const unsubscribeFromViews = subscribeToLabViews(
       deps,
-      name,
+      labName,
       (view) => (latest.view = view),
       () => (latest.view = null),
     );
     const createClients = async (view: LabView) => {
-      const found = await deps.labs.find(name);
+      const found = await deps.labs.find(labName);
       // `nodes` is empty, because the pool decides later on which nodes the clients run.
       return createTrialClients(deps.engine, { ...lab, found, view }, { id: record.id, nodes: [] });
     };
-    const writers = new WritingClientPool(this.#ledger, createClients, lab.canary.linkWeight);
-    this.#writers = writers;
+    const clientPool = new WritingClientPool(this.#ledger, createClients, lab.canary.linkWeight);
+    this.#clientPool = clientPool;
     const isOriginalContainer = ({ id }: { readonly id: string }) => record.containers?.includes(id) === true;
-    // The checks run in the background, one at a time. `dueAt` is infinite while one is running. `failures` collects
-    // their unexpected errors, which the loop then throws.
-    const checks = { dueAt: 0, failures: [] as unknown[] };
-    this.#waitsFor = null;
+    // The checks run in the background, one at a time, so none is due while one is running. The loop throws their
+    // unexpected errors.
+    const checkSchedule = { dueAt: 0, failures: [] as unknown[] };
+    this.#waitReason = null;
     this.#isRunInProgress = false;
     // If none of the trial's original containers is left, the lab was destroyed or replaced.
     const isSameLab = () => latest.view?.nodes.some(isOriginalContainer) === true;
     try {
       for (; !this.#isStopped && isSameLab(); await this.#tick()) {
-        if (checks.failures.length > 0) throw checks.failures[0];
-        const runKind = await this.#yieldToRuns(writers);
+        if (checkSchedule.failures.length > 0) throw checkSchedule.failures[0];
+        const runKind = await this.#yieldToRuns(clientPool);
         if (runKind !== null) return runKind;
         const { view } = latest;
         const database = view === null ? undefined : findWrittenDatabase(lab, view);
-        // Pause the clients, without moving them, while the database is not in the view or a snapshot has paused the
-        // nodes. Otherwise `follow` moves them to the nodes that the view calls for; its last argument says whether
-        // they write.
-        if (view === null || database === undefined || view.saving !== undefined) writers.setWriting(false);
-        else await catchFailureMessage(writers.follow(view, database, this.#waitsFor === null));
-        const isWaitingForRun = this.#waitsFor !== null && this.#waitsFor !== 'copies';
-        if (Date.now() < checks.dueAt || isWaitingForRun) continue;
-        checks.dueAt = Infinity;
-        // The argument says whether the check may also remove old rows.
-        this.#checking = writers.check(!this.#isRunInProgress).then(
+        const isPausedForSnapshot = view?.saving !== undefined;
+        const shouldWrite = this.#waitReason === null;
+        if (view === null || database === undefined || isPausedForSnapshot) clientPool.setWriting(false);
+        else await catchFailureMessage(clientPool.follow(view, database, shouldWrite));
+        const isWaitingForRun = this.#waitReason !== null && this.#waitReason !== 'copies';
+        if (Date.now() < checkSchedule.dueAt || isWaitingForRun) continue;
+        checkSchedule.dueAt = Infinity;
+        const removesOldRows = !this.#isRunInProgress;
+        this.#currentCheck = clientPool.check(removesOldRows).then(
           () => {
-            checks.dueAt = Date.now() + writers.checkIntervalMs;
+            checkSchedule.dueAt = Date.now() + clientPool.checkIntervalMs;
           },
           (error: unknown) => {
             // A `LabError` only means that the lab is broken, so check again at once.
-            if (error instanceof LabError) checks.dueAt = 0;
-            else checks.failures.push(error);
+            if (error instanceof LabError) checkSchedule.dueAt = 0;
+            else checkSchedule.failures.push(error);
           },
         );
       }
-      if (this.#isStopped) await this.#settle(writers);
+      if (this.#isStopped) await this.#drainWrites(clientPool);
       return null;
     } finally {
-      stopViews();
+      unsubscribeFromViews();
       const { atRisk, risks } = this.view();
       this.#lastRisks = { atRisk, risks };
-      const writersClosed = writers.close();
+      const writersClosed = clientPool.close();
       this.#ledger.close();
-      this.#writers = null;
+      this.#clientPool = null;
       if (!this.#isStopped) this.#ledger.pauses.interrupt();
       await writersClosed;
     }
   }
 
   /**
-   * Pauses the writes if a run that has announced itself needs that, and resumes them after its end.
+   * Suspends the writes if a run that has announced itself needs that, and resumes them after its end.
    * @returns the run's kind if the trial has to end for it
    */
-  async #yieldToRuns(writers: WritingClientPool): Promise<string | null> {
-    const { coordinator, lab, isChanging } = this.parts;
+  async #yieldToRuns(clientPool: WritingClientPool): Promise<string | null> {
+    const { coordinator, lab, isChanging } = this.dependencies;
     const kind = await coordinator.readAnnouncement(lab);
     if (kind === null) {
-      // No new run. Once the previous run has ended, resume the writes, unless the ledger is full.
+      // No new run. Once the previous run has ended, resume the writes, unless the write ledger is full.
       if (this.#isRunInProgress) this.#isRunInProgress = await isChanging();
-      if (!this.#isRunInProgress || this.#waitsFor === 'copies') this.#waitsFor = this.#ledger.isFull ? 'copies' : null;
+      if (!this.#isRunInProgress || this.#waitReason === 'copies')
+        this.#waitReason = this.#ledger.isFull ? 'copies' : null;
       return null;
     }
-    // In a split brain, pause for any run: a replica that keeps accepting writes can never be compared with the other
-    // primary.
-    const splitWaitReason = writers.isSplit ? 'change' : null;
+    // In a split brain, suspend the writes for any run: a primary that keeps accepting writes can never be compared
+    // with the other one.
+    const splitWaitReason = clientPool.isSplit ? 'change' : null;
     const waitReasonWithinTrial = kind === 'take-snapshot' ? 'snapshot' : splitWaitReason;
-    this.#waitsFor = runsThatEndTrial[kind] ?? waitReasonWithinTrial;
+    this.#waitReason = runsThatEndTrial[kind] ?? waitReasonWithinTrial;
     this.#isRunInProgress = true;
-    if (this.#waitsFor !== null) await this.#settle(writers);
+    if (this.#waitReason !== null) await this.#drainWrites(clientPool);
     if (kind in runsThatEndTrial) return kind;
-    // `pauses` measures the periods in which no write succeeds. Discard an ongoing one, since its end would not be
-    // seen.
-    if (this.#waitsFor !== null) this.#ledger.pauses.interrupt();
+    // The ledger measures pauses, the periods in which no write succeeds. Discard an ongoing one, since its end would
+    // not be seen.
+    if (this.#waitReason !== null) this.#ledger.pauses.interrupt();
     // Remove the rows of the safe writes, so that the snapshot does not contain them.
-    if (kind === 'take-snapshot') await this.#awaitBriefly(writers.clear());
+    if (kind === 'take-snapshot') await this.#awaitBriefly(clientPool.clear());
     await coordinator.acknowledge(lab);
     return null;
   }
 
   /** Stops the writes, and checks the last ones. */
-  async #settle(writers: WritingClientPool): Promise<void> {
-    writers.setWriting(false);
-    this.parts.onTick();
-    await this.#changes.waitAtMost(neverCancelled, durationsMs.settle, () => !writers.hasPendingWrites);
+  async #drainWrites(clientPool: WritingClientPool): Promise<void> {
+    clientPool.setWriting(false);
+    this.dependencies.onTick();
+    await this.#waiter.waitAtMost(neverCancelled, drainTimeoutMs, () => !clientPool.hasPendingWrites);
     // `setWriting` also passes the clients' results to the ledger, so call it again for those last writes.
-    writers.setWriting(false);
+    clientPool.setWriting(false);
     const removesOldRows = false;
-    this.#checking = this.#checking.then(() => writers.check(removesOldRows));
-    await this.#awaitBriefly(this.#checking);
+    this.#currentCheck = this.#currentCheck.then(() => clientPool.check(removesOldRows));
+    await this.#awaitBriefly(this.#currentCheck);
   }
 
-  /** Waits for `work`, but at most for the `settle` time. @throws what `work` throws in that time */
+  /** Waits for `work`, but for `drainTimeoutMs` at most. @throws what `work` throws in that time */
   async #awaitBriefly(work: Promise<void>): Promise<void> {
     let hasEnded = false;
     const end = () => {
       hasEnded = true;
-      this.#changes.notify();
+      this.#waiter.notify();
     };
     work.then(end, end);
-    if (await this.#changes.waitAtMost(neverCancelled, durationsMs.settle, () => hasEnded)) await work;
+    const hasEndedInTime = await this.#waiter.waitAtMost(neverCancelled, drainTimeoutMs, () => hasEnded);
+    if (hasEndedInTime) await work;
   }
 
   /** Lets the view be published, and waits for one tick or until the session is stopped. */
   async #tick(): Promise<void> {
-    this.parts.onTick();
-    await this.#changes.waitAtMost(neverCancelled, durationsMs.tick, () => this.#isStopped);
+    this.dependencies.onTick();
+    await this.#waiter.waitAtMost(neverCancelled, tickIntervalMs, () => this.#isStopped);
   }
 }

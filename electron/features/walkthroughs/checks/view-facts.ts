@@ -29,7 +29,10 @@ interface ViewFacts extends Omit<LabViewWithVerdict, 'entities'> {
   readonly links: readonly LabLink[];
 }
 
-/** The public keys of the facts, with the type of each. A list is written as an array with the keys of its items. */
+/**
+ * The public keys of the facts, with the type of each. A list is written as an array whose one element describes the
+ * items.
+ */
 const factKeys: JsonKeys<ViewFacts, LabFacts> = {
   ...labJsonKeys,
   databases: [
@@ -56,10 +59,7 @@ const factKeys: JsonKeys<ViewFacts, LabFacts> = {
 /** Caches the facts by view, because all checks of a step evaluate the same view. */
 const factsCache = new WeakMap<LabView, LabFacts>();
 
-/**
- * Converts the internal view of a lab to its public form, which is all that the conditions of walkthrough checks can
- * refer to.
- */
+/** Returns the facts of a lab in their public form. */
 export function getLabFacts(view: LabView): LabFacts {
   const facts =
     factsCache.get(view) ??
@@ -81,33 +81,33 @@ export type ConditionField = JsonLeafType | { readonly items: ConditionFields } 
 /** The schemas of fields by their names. */
 export type ConditionFields = Readonly<Record<string, ConditionField | undefined>>;
 
-/** Converts one entry of a table of public keys: a type's name, a list (`[itemKeys]`), or an object of further keys. */
-function toField(keys: AnyJsonKeys): ConditionField {
+/** Converts the entry of one key in `factKeys`, which describes a plain value, a list or an object. */
+function toConditionField(keys: AnyJsonKeys): ConditionField {
   if (typeof keys === 'string') return keys;
-  return isListKeys(keys) ? { items: toFields(keys[0]) } : { fields: toFields(keys) };
+  return isListKeys(keys) ? { items: toChildFields(keys[0]) } : { fields: toChildFields(keys) };
 }
 
 /**
- * Converts a table of public keys to field schemas. A string in a list is treated as an item with that name, so that a
- * condition can test whether the list contains it.
+ * Returns the fields of an object, or of a list's items. A plain item has no fields, so it gets the field `name` for
+ * its own value. A condition can then test whether a list contains a string.
  */
-const toFields = (keys: AnyJsonKeys): ConditionFields =>
+const toChildFields = (keys: AnyJsonKeys): ConditionFields =>
   typeof keys === 'string' || isListKeys(keys)
     ? { name: 'text' }
-    : Object.fromEntries(Object.entries(keys).map(([name, entry]) => [name, toField(getEntryKeys(entry))]));
+    : Object.fromEntries(Object.entries(keys).map(([name, entry]) => [name, toConditionField(getEntryKeys(entry))]));
 
 /** The schema of all fields that conditions can use. */
-export const conditionFields: ConditionFields = toFields(factKeys as AnyJsonKeys);
+export const conditionFields: ConditionFields = toChildFields(factKeys as AnyJsonKeys);
 
 /**
  * Whether a field is a list.
  * @param path the field's path without the names of items, e.g. `databases.replicas.cutFrom`
  */
 export function isListField(path: string): boolean {
-  const descend = (field: ConditionField | undefined, key: string): ConditionField | undefined => {
+  const getChildField = (field: ConditionField | undefined, key: string): ConditionField | undefined => {
     if (typeof field !== 'object') return undefined;
     return 'items' in field ? field.items[key] : field.fields[key];
   };
-  const field = path.split('.').reduce(descend, { fields: conditionFields });
-  return typeof field === 'object' && 'items' in field;
+  const fieldAtPath = path.split('.').reduce(getChildField, { fields: conditionFields });
+  return typeof fieldAtPath === 'object' && 'items' in fieldAtPath;
 }

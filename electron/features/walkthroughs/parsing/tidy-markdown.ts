@@ -2,6 +2,7 @@ import type { ValidationProblem } from '../../../../shared/walkthrough/walkthrou
 
 /** The maximum nesting depth of quotes, lists and `<details>`. */
 export const maxNestingDepth = 16;
+const maxDepthOfRule = 200;
 /**
  * The maximum number of brackets, stars and other inline markers in one paragraph, list item or table. The parser's
  * time grows with the square of their number.
@@ -35,37 +36,40 @@ const wrapHtmlLine = (html: string) => `<?\ue000${html}\ue000?>`;
 export const unwrapHtmlLines = (text: string): string => text.replaceAll(/<\?\ue000|\ue000\?>/g, '');
 
 /**
- * Tracks line by line whether a Markdown text is inside a code fence, regardless of the lists that contain the fence.
+ * Tracks line by line whether a Markdown text is inside a code fence. It ignores the quotes and lists around a fence.
  */
 export class FenceTracker {
   #openingMarker: string | null = null;
 
   /**
-   * Classifies the next line. `action` is the Killercoda action that follows a closing fence, e.g. `exec` for
-   * `{{exec}}`.
+   * Classifies the next line. If it closes a fence, also returns the Killercoda action after the marker, e.g. `exec`
+   * for `{{exec}}`.
    */
   next(line: string): { readonly is: 'text' | 'start' | 'content' | 'end'; readonly action?: string } {
-    const [, marks, rest = ''] = /^(`{3,}|~{3,})(.*)$/s.exec(line.replace(containerPrefix, '')) ?? [];
+    const [, marker, afterMarker = ''] = /^(`{3,}|~{3,})(.*)$/s.exec(line.replace(containerPrefix, '')) ?? [];
     if (this.#openingMarker === null) {
       // Further backticks on the line make it inline code instead of a fence.
-      if (marks === undefined || (marks.startsWith('`') && rest.includes('`'))) return { is: 'text' };
-      this.#openingMarker = marks;
+      if (marker === undefined || (marker.startsWith('`') && afterMarker.includes('`'))) return { is: 'text' };
+      this.#openingMarker = marker;
       return { is: 'start' };
     }
     // A closing fence is at least as long as the opening one, and is only followed by an optional `{{ACTION}}`.
-    const end = marks?.startsWith(this.#openingMarker) === true ? /^(?:\{\{([^{}]*)\}\})?$/.exec(rest.trim()) : null;
-    if (end === null) return { is: 'content' };
+    const closingMatch =
+      marker?.startsWith(this.#openingMarker) === true ? /^(?:\{\{([^{}]*)\}\})?$/.exec(afterMarker.trim()) : null;
+    if (closingMatch === null) return { is: 'content' };
     this.#openingMarker = null;
-    return { is: 'end', ...(end[1] === undefined ? {} : { action: end[1].trim() }) };
+    const [, action] = closingMatch;
+    return { is: 'end', ...(action === undefined ? {} : { action: action.trim() }) };
   }
 }
 
 /**
  * Preprocesses Markdown as people write it for a CommonMark parser, without changing line numbers:
  * - A line of layout HTML is wrapped, so that it does not swallow the following lines.
- * - An action of the tutorial platform Killercoda, such as `{{exec}}`, is cut off its closing fence, and is returned in
- *   `actions` by line number.
- * - Empty lines may precede the front matter.
+ * - An action of the tutorial platform Killercoda, such as `{{exec}}`, is removed from its closing fence, and is
+ *   returned in `actions` by line number.
+ * - The front matter is normalised.
+ *
  * Returns a problem instead if the nesting or the number of inline markers would cost the parser too much memory or
  * time.
  */
@@ -78,43 +82,45 @@ export function tidyMarkdown(
   let inlineMarkerCount = 0;
   for (const [index, line] of lines.entries()) {
     const prefix = containerPrefix.exec(line)?.[0] ?? '';
-    const { is, action } = fences.next(line);
+    const lineNumber = index + 1;
+    const { is: fencePart, action } = fences.next(line);
+    // The marker of each quote, list item and footnote ends in one of these characters.
     const nestingDepth = prefix.match(/[>*+.):-]/g)?.length ?? 0;
-    // Lines in a fence are limited too, though more generously, in case the parser does not recognise that fence.
-    const limitFactor = is === 'content' ? 8 : 1;
+    // Lines in a fence have limits too, though higher ones, in case the parser does not recognise that fence.
+    const limitFactor = fencePart === 'content' ? 8 : 1;
     // A horizontal rule such as `* * * *` only looks like nested lists, so it has a higher limit.
-    const isRule = /^[-* \t]+$/.test(line.slice(0, 200));
-    if (nestingDepth > maxNestingDepth * limitFactor && !isRule) return createTooDeepProblem(index + 1);
-    const maxLevelsOfRule = 200;
-    if (nestingDepth > maxLevelsOfRule) return createTooDeepProblem(index + 1);
-    const beginsNewBlock = line.trim() === '' || is === 'start' || /[-*+.)]/.test(prefix);
+    const isHorizontalRule = /^[-* \t]+$/.test(line.slice(0, 200));
+    const maxDepth = isHorizontalRule ? maxDepthOfRule : maxNestingDepth * limitFactor;
+    if (nestingDepth > maxDepth) return createTooDeepProblem(lineNumber);
+    const beginsListItem = /[-*+.)]/.test(prefix);
+    const beginsNewBlock = line.trim() === '' || fencePart === 'start' || beginsListItem;
     if (beginsNewBlock) inlineMarkerCount = 0;
     inlineMarkerCount += line.match(/[[*~<]|\b_|_\b/g)?.length ?? 0;
     if (inlineMarkerCount > maxInlineMarkers * limitFactor) {
       const message = `This paragraph has more than ${maxInlineMarkers} brackets, stars and the like.`;
-      return { line: index + 1, column: 1, message, fix: 'Split it with empty lines.' };
+      return { line: lineNumber, column: 1, message, fix: 'Split it with empty lines.' };
     }
     const content = line.slice(prefix.length);
     const areTagsComplete = content.lastIndexOf('<') < content.lastIndexOf('>');
     if (action !== undefined) {
-      actions.set(index + 1, action);
+      actions.set(lineNumber, action);
       lines[index] = line.slice(0, line.indexOf('{{'));
-    } else if (is === 'text' && layoutHtml.test(content) && areTagsComplete)
+    } else if (fencePart === 'text' && layoutHtml.test(content) && areTagsComplete)
       lines[index] = prefix + wrapHtmlLine(content);
   }
   return { text: lines.join('\n'), actions };
 }
 
 /**
- * Ensures that the text begins with a single front matter. First, empty lines before the front matter are moved into
- * it. Then the lines of a second front matter are emptied. A second front matter is left over when an author puts the
- * walkthrough's own before a page from a site generator.
+ * Ensures that the text begins with a single front matter. Empty lines before the front matter are moved into it. If a
+ * second front matter follows, its lines are emptied. That happens when an author puts a walkthrough's front matter
+ * before a page from a site generator, which has its own.
  */
 function withOneFrontMatter(text: string): string {
+  const emptyLinesBeforeFrontMatter = /^((?:[ \t]*\n)+)---[ \t]*\n/;
+  const twoFrontMatters =
+    /^(---[ \t]*\n(?:(?!---).*\n)*---[ \t]*\n\s*)(---[ \t]*\n(?:(?:[\w-]+:|[ \t]|- ).*\n)+---[ \t]*\n)/;
   return text
-    .replace(/^((?:[ \t]*\n)+)---[ \t]*\n/, '---\n$1')
-    .replace(
-      /^(---[ \t]*\n(?:(?!---).*\n)*---[ \t]*\n\s*)(---[ \t]*\n(?:(?:[\w-]+:|[ \t]|- ).*\n)+---[ \t]*\n)/,
-      (_all, first: string, second: string) => first + second.replaceAll(/.+/g, ''),
-    );
+    .replace(emptyLinesBeforeFrontMatter, '---\n$1')
+    .replace(twoFrontMatters, (_all, first: string, second: string) => first + second.replaceAll(/.+/g, ''));
 }

@@ -10,8 +10,9 @@ import { readLastLogLines } from '../../../core/recipes/causes.ts';
 import { selectRecentErrors } from './log-errors.ts';
 import type { LxdSources } from './sources.ts';
 
-/** The interval between two polls, the interval while the lab has a problem, and the timeout for reading a file. */
-const timingMs = { interval: 5000, troubledInterval: 2000, file: 3000 };
+const pollIntervalMs = 5000;
+const troubledPollIntervalMs = 2000;
+const readTimeoutMs = 3000;
 
 export interface CertificateSummary {
   /** The SHA-256 fingerprint in hexadecimal digits, as the trust store has it. */
@@ -21,16 +22,16 @@ export interface CertificateSummary {
 }
 
 /**
- * The size of dqlite's open segments, the files `open-N` to which it appends. It allocates up to three at a time
- * (src/uv.h and uv_prepare.c of raft).
+ * The size of a segment, a file of dqlite's Raft log. dqlite appends to open segments, named `open-N`, and allocates up
+ * to three of them at a time (src/uv.h and uv_prepare.c of raft).
  */
 const segmentBytes = 8 * 1024 * 1024;
 
-/** The reason why dqlite cannot create a file in its data directory. dqlite itself logs nothing about that. */
+/** The reason why dqlite cannot create a file in its database folder. dqlite itself logs nothing about that. */
 interface DiskProblem {
   /** The reason, e.g. `its disk has no free inodes`. */
   readonly why: string;
-  /** The start of the fix, to which the directory is appended, e.g. `Delete files on the disk with`. */
+  /** The start of the fix, to which the folder is appended, e.g. `Delete files on the disk with`. */
   readonly help: string;
   /**
    * Whether dqlite has stopped writing, because it has no open segment left. Otherwise it continues until its open
@@ -46,9 +47,9 @@ export interface MemberFileFacts {
   /** The fingerprint of the cluster certificate, which the member presents to others. Null if there is none. */
   readonly clusterCertificate: string | null;
   readonly disk: DiskProblem | null;
-  /** The recent errors in the daemon's log, the newest first. Only read while the lab has a problem. */
+  /** The recent errors in the daemon's log, the newest first. Only read while the lab is troubled. */
   readonly errors: readonly LogLine[];
-  /** The kernel's error if the node does not have its cluster address. Only tested while the lab has a problem. */
+  /** The kernel's error if the node does not have its cluster address. Only tested while the lab is troubled. */
   readonly addressError: string | null;
 }
 
@@ -59,19 +60,21 @@ export interface MemberFilesOptions extends SourceOptions {
 }
 
 /**
- * Polls the certificates and the database directory of an LXD node. While the lab is troubled, i.e. has a problem that
- * needs an explanation, it polls more often, and also reads the daemon's log and tests the node's cluster address. The
- * inherited `open` is true while the source is neither paused nor closed.
+ * Polls the certificates and the database folder of an LXD node. While the lab is troubled (it has a problem that needs
+ * an explanation), it polls more often, and also reads the daemon's log and tests the node's cluster address.
  */
 export class MemberFiles extends PolledSource {
   #facts: MemberFileFacts | null = null;
   #isTroubled = false;
   /** Whether the current facts include the log. */
-  #hasLog = false;
-  /** Whether a new poll is due, because one that is in flight may have missed a change. */
-  #isStale = false;
+  #factsIncludeLog = false;
+  /** Whether another poll is due at once, because the one in flight may have missed a change. */
+  #needsRepoll = false;
   /** The parsed certificates by path. They are cached because parsing costs more than reading. */
-  readonly #parsed = new Map<string, { readonly text: string; readonly certificate: CertificateSummary | null }>();
+  readonly #certificateCache = new Map<
+    string,
+    { readonly text: string; readonly certificate: CertificateSummary | null }
+  >();
 
   constructor(private readonly options: MemberFilesOptions) {
     super(options.now);
@@ -85,39 +88,39 @@ export class MemberFiles extends PolledSource {
 
   /** Whether the log is needed but has not been read yet. */
   get isReading(): boolean {
-    return this.#isTroubled && !this.#hasLog && this.open;
+    return this.#isTroubled && !this.#factsIncludeLog && this.open;
   }
 
   setTroubled(isTroubled: boolean): void {
     if (isTroubled === this.#isTroubled) return;
     this.#isTroubled = isTroubled;
-    this.#hasLog = false;
+    this.#factsIncludeLog = false;
     this.refresh();
   }
 
   /** Polls again at once, after a change that the files may show. */
   refresh(): void {
-    this.#isStale = true;
+    this.#needsRepoll = true;
     void this.poll();
   }
 
   protected async pollOnce(): Promise<void> {
     const { sockets, sources, node, now } = this.options;
     const wasTroubledAtStart = this.#isTroubled;
-    this.#isStale = false;
+    this.#needsRepoll = false;
     try {
-      const [certificate, clusterCertificate, folder, lines, addressError] = await Promise.all([
+      const [certificate, clusterCertificate, folder, logLines, addressError] = await Promise.all([
         this.#loadCertificate(sources.certificate),
         this.#loadCertificate(sources.clusterCertificate),
         this.#readDatabaseFolder(),
         wasTroubledAtStart ? readLastLogLines(sockets, node, sources.log) : null,
-        wasTroubledAtStart ? this.#testAddress() : null,
+        wasTroubledAtStart ? this.#findAddressError() : null,
       ]);
       this.#facts = {
         certificate,
         clusterCertificate: clusterCertificate?.fingerprint ?? null,
         disk: folder === null ? null : findDqliteDiskProblem(folder),
-        errors: selectRecentErrors(lines ?? [], now()),
+        errors: selectRecentErrors(logLines ?? [], now()),
         addressError,
       };
     } catch (error) {
@@ -125,7 +128,7 @@ export class MemberFiles extends PolledSource {
       if (!(error instanceof LabError)) throw error;
     }
     // `setTroubled` may have been called during the poll.
-    this.#hasLog = wasTroubledAtStart && this.#isTroubled;
+    this.#factsIncludeLog = wasTroubledAtStart && this.#isTroubled;
   }
 
   protected afterPoll(): void {
@@ -133,33 +136,34 @@ export class MemberFiles extends PolledSource {
   }
 
   protected getPollIntervalMs(): number {
-    if (this.isReading || this.#isStale) return 0;
-    return this.#isTroubled ? timingMs.troubledInterval : timingMs.interval;
+    if (this.isReading || this.#needsRepoll) return 0;
+    return this.#isTroubled ? troubledPollIntervalMs : pollIntervalMs;
   }
 
   #readDatabaseFolder(): Promise<NodeFolder | null> {
     const { sockets, sources } = this.options;
-    return readNodeFolder(sockets, sources.globalDatabase, timingMs.file * sockets.timeoutFactor);
+    return readNodeFolder(sockets, sources.globalDatabase, readTimeoutMs * sockets.timeoutFactor);
   }
 
   /** Reads a certificate, and parses it if its text has changed. Returns null if the file is missing or invalid. */
   async #loadCertificate(path: string): Promise<CertificateSummary | null> {
     const { sockets } = this.options;
-    const text = (await readNodeFile(sockets, `file:${path}`, timingMs.file * sockets.timeoutFactor))?.toString() ?? '';
-    if (this.#parsed.get(path)?.text !== text) this.#parsed.set(path, { text, certificate: parseCertificate(text) });
-    return this.#parsed.get(path)?.certificate ?? null;
+    const text = (await readNodeFile(sockets, `file:${path}`, readTimeoutMs * sockets.timeoutFactor))?.toString() ?? '';
+    if (this.#certificateCache.get(path)?.text !== text)
+      this.#certificateCache.set(path, { text, certificate: parseCertificate(text) });
+    return this.#certificateCache.get(path)?.certificate ?? null;
   }
 
   /**
    * Tests whether the node has its cluster address, and returns the kernel's error if it does not. It connects to a
    * port on which nothing listens, so that the daemon logs nothing: a refusal shows that the address exists.
    */
-  async #testAddress(): Promise<string | null> {
+  async #findAddressError(): Promise<string | null> {
     // Extracts `172.28.31.12` from `172.28.31.12:8443`. A host name is not tested.
     const host = /^[\d.]+(?=:)/.exec(this.options.address() ?? '')?.[0];
     if (host === undefined) return null;
     try {
-      await readNodeFile(this.options.sockets, `tcp:${host}:1`, timingMs.file);
+      await readNodeFile(this.options.sockets, `tcp:${host}:1`, readTimeoutMs);
       return null;
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
@@ -180,12 +184,15 @@ export function parseCertificate(text: string): CertificateSummary | null {
   }
 }
 
-/**
- * Returns why dqlite cannot create a segment (a file of its Raft log) in this directory, or null if it can. `refusal`
- * is the system's error if the directory is not writable.
- */
-export function findDqliteDiskProblem({ names, freeBytes, freeInodes, refusal }: NodeFolder): DiskProblem | null {
-  const isStopped = !names.some((name) => name.startsWith('open-'));
+/** Returns why dqlite cannot create a segment in this folder, or null if it can. */
+export function findDqliteDiskProblem({
+  names: fileNames,
+  freeBytes,
+  freeInodes,
+  refusal,
+}: NodeFolder): DiskProblem | null {
+  const hasOpenSegment = fileNames.some((name) => name.startsWith('open-'));
+  const isStopped = !hasOpenSegment;
   if (refusal !== null)
     return { why: `its database folder is not writable (${refusal})`, help: 'Allow writes to', isStopped };
   if (freeInodes === 0) return { why: 'its disk has no free inodes', help: 'Delete files on the disk with', isStopped };

@@ -17,34 +17,39 @@ export type SqliteTables = ReadonlyMap<string, ReadonlyMap<number, SqliteRow>>;
 export function readSqliteTables(pages: SqlitePages): SqliteTables {
   if (pages.size === 0) return new Map();
   // The table that lists all other tables starts at page 1.
-  const schema = [...readRows(pages, 1, ['type', 'name', 'table', 'root', 'sql']).values()];
+  const schemaRows = [...readRows(pages, 1, ['type', 'name', 'table', 'root', 'sql']).values()];
   return new Map(
-    schema
+    schemaRows
       .filter(({ type }) => type === 'table')
       .map(({ name, root, sql }) => [name ?? '', readRows(pages, Number(root), parseColumnNames(sql ?? ''))]),
   );
 }
 
 /**
- * Returns the first word of each comma-separated part of `CREATE TABLE name (…)`. Table constraints are included but
- * harmless: they follow the columns, so no value is matched with them.
+ * Returns the column names in `CREATE TABLE name (…)`: the first word of each comma-separated part. The first words of
+ * table constraints are included too, which is harmless because they come after all columns.
  */
 function parseColumnNames(sql: string): readonly string[] {
   // Remove inner parentheses, as in `UNIQUE (a, b)`, so that their commas do not split a part.
-  const parts = sql.slice(sql.indexOf('(') + 1).replace(/\([^()]*\)/g, '');
-  return parts.split(',').map((part) => /\w+/.exec(part)?.[0] ?? '');
+  const definitionList = sql.slice(sql.indexOf('(') + 1).replace(/\([^()]*\)/g, '');
+  return definitionList.split(',').map((part) => /\w+/.exec(part)?.[0] ?? '');
 }
 
 /**
- * Reads all rows of the table whose B-tree starts at the page `root`. Each page has a header, with the page type at
+ * Reads all rows of the table whose B-tree starts at `rootPageNumber`. Each page has a header, with the page type at
  * byte 0 and the number of cells at byte 3. The offsets of the cells follow (2 bytes each). A cell of a leaf holds one
  * row: the size of its payload, its row ID and the payload. A cell of an interior page holds the number of a child
  * page.
  */
-function readRows(pages: SqlitePages, root: number, columns: readonly string[]): ReadonlyMap<number, SqliteRow> {
+function readRows(
+  pages: SqlitePages,
+  rootPageNumber: number,
+  columnNames: readonly string[],
+): ReadonlyMap<number, SqliteRow> {
   const rows = new Map<number, SqliteRow>();
-  // The pages to visit. A set visits each page once, so the loop ends even if a damaged tree has a cycle.
-  const pageNumbers = new Set([root]);
+  // The pages to visit. The loop also reaches pages that are added while it runs. It is a set, so that the loop ends
+  // even if a damaged tree has a cycle.
+  const pageNumbers = new Set([rootPageNumber]);
   for (const pageNumber of pageNumbers) {
     const page = getPage(pages, pageNumber);
     // Page 1 begins with the 100-byte header of the file.
@@ -62,7 +67,7 @@ function readRows(pages: SqlitePages, root: number, columns: readonly string[]):
         const [payloadBytes, rowIdOffset] = readVarint(page, cellOffset);
         const [rowId, payloadOffset] = readVarint(page, rowIdOffset);
         const values = readRecord(readPayload(pages, page, payloadOffset, payloadBytes));
-        rows.set(rowId, Object.fromEntries(values.map((value, index) => [columns[index] ?? String(index), value])));
+        rows.set(rowId, Object.fromEntries(values.map((value, index) => [columnNames[index] ?? String(index), value])));
       }
     }
     // The last child of an interior page is named in its header.
@@ -72,32 +77,32 @@ function readRows(pages: SqlitePages, root: number, columns: readonly string[]):
 }
 
 /**
- * Returns the payload of a cell. The part that does not fit into its page continues in a chain of overflow pages, each
- * of which begins with the number of the next one (4 bytes). The formulas for the size of the local part are those of
- * section 1.6 of SQLite's file format.
+ * Returns the payload of a cell. The local part is in the cell's own page, and its size follows the formulas of section
+ * 1.6 of the file format. The rest is in a chain of overflow pages, each of which begins with the number of the next
+ * one (4 bytes).
  */
-function readPayload(pages: SqlitePages, page: Buffer, start: number, size: number): Buffer {
+function readPayload(pages: SqlitePages, page: Buffer, payloadOffset: number, payloadBytes: number): Buffer {
   const maxLocalBytes = page.length - 35;
-  if (size <= maxLocalBytes) return page.subarray(start, start + size);
+  if (payloadBytes <= maxLocalBytes) return page.subarray(payloadOffset, payloadOffset + payloadBytes);
   const minLocalBytes = Math.floor(((page.length - 12) * 32) / 255) - 23;
-  const candidateLocalBytes = minLocalBytes + ((size - minLocalBytes) % (page.length - 4));
+  const candidateLocalBytes = minLocalBytes + ((payloadBytes - minLocalBytes) % (page.length - 4));
   const localBytes = candidateLocalBytes <= maxLocalBytes ? candidateLocalBytes : minLocalBytes;
-  const parts = [page.subarray(start, start + localBytes)];
-  let remainingBytes = size - localBytes;
-  let nextPageNumber = page.readUInt32BE(start + localBytes);
+  const chunks = [page.subarray(payloadOffset, payloadOffset + localBytes)];
+  let remainingBytes = payloadBytes - localBytes;
+  let nextPageNumber = page.readUInt32BE(payloadOffset + localBytes);
   while (remainingBytes > 0) {
     const overflowPage = getPage(pages, nextPageNumber);
-    parts.push(overflowPage.subarray(4));
+    chunks.push(overflowPage.subarray(4));
     nextPageNumber = overflowPage.readUInt32BE(0);
     remainingBytes -= page.length - 4;
   }
-  return Buffer.concat(parts, size);
+  return Buffer.concat(chunks, payloadBytes);
 }
 
 /**
  * The sizes in bytes of SQLite's serial types 0 to 9, which say how a value is stored: 0 is NULL, 1 to 6 are integers,
- * 7 is a float, and 8 and 9 are the constants 0 and 1. From 12 on, even types are blobs and odd types are texts, of
- * `(type - 12) / 2` bytes.
+ * 7 is a float, and 8 and 9 are the constants 0 and 1. From 12 on, even types are blobs and odd types are texts, and
+ * the size is `(type - 12) / 2`, rounded down.
  */
 const serialTypeBytes = [0, 1, 2, 3, 4, 6, 8, 8, 0, 0];
 
@@ -111,10 +116,10 @@ function readRecord(record: Buffer): readonly (string | null)[] {
   let typeOffset = firstTypeOffset;
   let valueOffset = headerBytes;
   while (typeOffset < headerBytes) {
-    const [type, nextTypeOffset] = readVarint(record, typeOffset);
-    const valueBytes = serialTypeBytes[type] ?? Math.floor((type - 12) / 2);
+    const [serialType, nextTypeOffset] = readVarint(record, typeOffset);
+    const valueBytes = serialTypeBytes[serialType] ?? Math.floor((serialType - 12) / 2);
     const bytes = record.subarray(valueOffset, valueOffset + valueBytes);
-    values.push(decodeValue(type, bytes));
+    values.push(decodeValue(serialType, bytes));
     typeOffset = nextTypeOffset;
     valueOffset += bytes.length;
   }
@@ -122,12 +127,12 @@ function readRecord(record: Buffer): readonly (string | null)[] {
 }
 
 /** Converts the bytes of a value to text, according to its serial type (see {@link serialTypeBytes}). */
-function decodeValue(type: number, bytes: Buffer): string | null {
-  if (type === 0) return null;
-  if (type < 6) return String(bytes.readIntBE(0, bytes.length));
-  if (type === 6) return String(bytes.readBigInt64BE(0));
-  if (type === 8 || type === 9) return String(type - 8);
-  const isText = type > 12 && type % 2 === 1;
+function decodeValue(serialType: number, bytes: Buffer): string | null {
+  if (serialType === 0) return null;
+  if (serialType < 6) return String(bytes.readIntBE(0, bytes.length));
+  if (serialType === 6) return String(bytes.readBigInt64BE(0));
+  if (serialType === 8 || serialType === 9) return String(serialType - 8);
+  const isText = serialType > 12 && serialType % 2 === 1;
   return bytes.toString(isText ? 'utf8' : 'hex');
 }
 
@@ -138,16 +143,16 @@ function decodeValue(type: number, bytes: Buffer): string | null {
  */
 function readVarint(data: Buffer, start: number): readonly [number, number] {
   let value = 0;
-  for (let at = start; at < start + 8; at++) {
-    const byte = data.readUInt8(at);
+  for (let offset = start; offset < start + 8; offset++) {
+    const byte = data.readUInt8(offset);
     value = value * 128 + (byte & 127);
-    if (byte < 128) return [value, at + 1];
+    if (byte < 128) return [value, offset + 1];
   }
   return [value * 256 + data.readUInt8(start + 8), start + 9];
 }
 
-function getPage(pages: SqlitePages, number: number): Buffer {
-  const page = pages.get(number);
-  if (page === undefined) throw new RangeError(`page ${number} is missing`);
+function getPage(pages: SqlitePages, pageNumber: number): Buffer {
+  const page = pages.get(pageNumber);
+  if (page === undefined) throw new RangeError(`page ${pageNumber} is missing`);
   return page;
 }

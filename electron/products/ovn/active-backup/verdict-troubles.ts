@@ -13,39 +13,38 @@ const promoteScript = `${appctlScript(debianOvnFolders)} ovsdb-server/disconnect
 ${appctlScript(debianOvnFolders, 'sb')} ovsdb-server/disconnect-active-ovsdb-server
 ovn-ctl --ovn-manage-ovsdb=no --ovn-northd-priority=0 start_northd`;
 
-const isolateActive = cutLinks('leader', 'followers');
+const isolateActiveStep = cutLinks('leader', 'followers');
 const splitBrainSteps: readonly FaultStep[] = [
-  isolateActive,
+  isolateActiveStep,
+  // Run the action `promote`, whose result must contain the text in `reports`.
   { on: 'follower', do: 'promote', reports: 'is beyond the cut and still active' },
 ];
-const noWrites = { headline: 'Clients cannot write', expect: 'no-writes' } as const;
+const expectNoWrites = { headline: 'Clients cannot write', expect: 'no-writes' } as const;
 
 /**
  * Troubles that check the headline of an active-backup lab after lost backups and partitions, and the effect of a
  * promotion in those states. A `marginTrouble` checks which nodes the lab can still lose, and an `exactTrouble` checks
  * the headline's text and the warnings.
  * Nodes are called by their roles before the fault: `leader` is active, and `follower` and `other` are its backups.
- * `stage` causes the fault, and `sequel` lists what is tried afterwards. A step with `do` runs an action, whose result
- * must contain the text in `reports`, or which must be `refused` with that text. `writeOn` and `failOn` name the nodes
- * on which a write must succeed or fail.
  */
 export const activeBackupVerdictTroubles: readonly Trouble[] = [
-  ...nodeLosses.map(([act, state]) =>
+  ...nodeLosses.map(([nodeAction, state]) =>
     marginTrouble({
       name: `backup-node-${state}`,
       title: `A backup's node is ${state}`,
-      stage: [{ on: 'follower', act }],
-      margin: resumesAfterPromotion(promoteScript, 1, 'lost'),
+      stage: [{ on: 'follower', act: nodeAction }],
+      margin: resumesAfterPromotion(promoteScript, /* inSync */ 1, /* followerIs */ 'lost'),
       // The server of a cut node still responds to the observer, and reports after a few seconds that it has lost its
       // source.
-      allowedWarnings: act === 'cut' ? ['replica/not-in-sync'] : [],
+      allowedWarnings: nodeAction === 'cut' ? ['replica/not-in-sync'] : [],
     }),
   ),
   exactTrouble({
     name: 'active-isolated',
     title: 'The active server is isolated',
-    stage: [isolateActive],
-    ...noWrites,
+    stage: [isolateActiveStep],
+    ...expectNoWrites,
+    // After the fault, a write must succeed on the active node, and fail on the backups.
     sequel: [{ writeOn: ['leader'], failOn: ['followers'] }],
   }),
   exactTrouble({
@@ -56,6 +55,7 @@ export const activeBackupVerdictTroubles: readonly Trouble[] = [
     expect: 'split',
     warnings: ['database/split', 'link/cut'],
     sequel: [
+      // Both actions that would end the split must be refused with this text.
       { on: 'follower', do: 'mend', refused: 'their link is cut' },
       { on: 'leader', do: 'demote', with: { source: '$follower' }, refused: 'their link is cut' },
     ],
@@ -77,7 +77,7 @@ export const activeBackupVerdictTroubles: readonly Trouble[] = [
     name: 'promoted-beside-hang',
     title: 'The active server hangs, and a promotion has to kill it',
     stage: [{ on: 'leader', run: signalNorthboundScript(debianOvnFolders, 'STOP') }],
-    ...noWrites,
+    ...expectNoWrites,
     warnings: ['database/active-silent'],
     sequel: [
       { on: 'follower', do: 'promote' },

@@ -3,24 +3,27 @@ import { readMapColumn } from '../../../../shared/ovsdb/rows.ts';
 import type { Json } from '../../../../shared/ovsdb/session.ts';
 
 /**
- * The table of OVN_Northbound (ovn-nb(5)) in which the canary, Quorate's test client, writes its rows. They are found
- * by their `external_ids`. `DNS` is a root table, so its rows stay even if nothing refers to them. northd only passes
- * on rows that a logical switch refers to, so nothing reaches the Southbound database or a chassis. Also, none of the
- * product's lists shows this table.
+ * The table of the Northbound (ovn-nb(5)) in which the canary writes. Its `external_ids` identify each row. The table
+ * is chosen so that the rows disturb nothing:
+ * - `DNS` is a root table, so its rows stay even if nothing refers to them.
+ * - northd only passes on rows that a logical switch refers to, so nothing reaches the Southbound or a chassis.
+ * - None of the product's lists shows this table.
  */
-const table = 'DNS';
+const canaryTable = 'DNS';
+// The two keys in a row's `external_ids`.
 const seriesKey = 'quorate-canary';
+const writeNumberKey = 'n';
 
-const buildExternalIds = (series: string, n: string): Json => [
+const buildExternalIds = (series: string, writeNumber: string): Json => [
   'map',
   [
     [seriesKey, series],
-    ['n', n],
+    [writeNumberKey, writeNumber],
   ],
 ];
-/** The value of `n` in the marker row of a series. In the other rows, `n` is the number of the write. */
-const markerNumber = 'mark';
-const whereIdsInclude = (...entries: readonly (readonly [string, string])[]): Json => [
+/** What the marker row of a series has in place of a write number. */
+const markerLabel = 'mark';
+const whereExternalIdsInclude = (...entries: readonly (readonly [string, string])[]): Json => [
   ['external_ids', 'includes', ['map', entries]],
 ];
 
@@ -30,43 +33,48 @@ const whereIdsInclude = (...entries: readonly (readonly [string, string])[]): Js
  */
 export const insertSeriesMarker = (series: string): Json => ({
   op: 'insert',
-  table,
-  row: { external_ids: buildExternalIds(series, markerNumber) },
+  table: canaryTable,
+  row: { external_ids: buildExternalIds(series, markerLabel) },
 });
 
 /**
- * Builds the operations of write number `n` of a series. The server refuses them with `timed out` if the series' marker
- * row does not exist.
+ * Builds the operations of one write of a series. The server refuses them with `timed out` if the series' marker row
+ * does not exist.
  */
-export const insertCanaryRow = (series: string, n: number): readonly Json[] => [
-  // A `wait` with the timeout 0 is an assertion: the rows that match the marker must not be the empty list.
+export const insertCanaryRow = (series: string, writeNumber: number): readonly Json[] => [
+  // A `wait` with the timeout 0 is an assertion. This one fails if no row matches the marker.
   {
     op: 'wait',
-    table,
+    table: canaryTable,
     timeout: 0,
-    where: whereIdsInclude([seriesKey, series], ['n', markerNumber]),
+    where: whereExternalIdsInclude([seriesKey, series], [writeNumberKey, markerLabel]),
     columns: ['external_ids'],
     until: '!=',
     rows: [],
   },
-  { op: 'insert', table, row: { external_ids: buildExternalIds(series, String(n)) } },
+  { op: 'insert', table: canaryTable, row: { external_ids: buildExternalIds(series, String(writeNumber)) } },
 ];
 
 /** Builds the operation that selects the row of one write. */
-export const selectCanaryRow = (series: string, n: number): Json => ({
+export const selectCanaryRow = (series: string, writeNumber: number): Json => ({
   op: 'select',
-  table,
-  where: whereIdsInclude([seriesKey, series], ['n', String(n)]),
+  table: canaryTable,
+  where: whereExternalIdsInclude([seriesKey, series], [writeNumberKey, String(writeNumber)]),
   columns: ['_uuid'],
 });
 
-export const selectCanaryTable = (): Json => ({ op: 'select', table, where: [], columns: ['external_ids'] });
+export const selectCanaryTable = (): Json => ({
+  op: 'select',
+  table: canaryTable,
+  where: [],
+  columns: ['external_ids'],
+});
 
 /** Builds the operation that deletes all rows of a series, including its marker. */
 export const deleteSeriesRows = (series: string): Json => ({
   op: 'delete',
-  table,
-  where: whereIdsInclude([seriesKey, series]),
+  table: canaryTable,
+  where: whereExternalIdsInclude([seriesKey, series]),
 });
 
 /** Returns the rows in the result of a `select`. */
@@ -74,17 +82,17 @@ export function getSelectedRows(result: Json | undefined): readonly { readonly e
   return (result as { rows?: readonly { external_ids?: Json }[] } | undefined)?.rows ?? [];
 }
 
-/** Returns the series and number of each canary row. @param result the result of {@link selectCanaryTable} */
+/** Returns the series and write number of each canary row. @param result the result of {@link selectCanaryTable} */
 export const parseCanaryRecords = (result: Json | undefined) =>
   getSelectedRows(result).flatMap((row) => {
     const entries = readMapColumn(row.external_ids);
     const series = entries.get(seriesKey);
-    return series === undefined ? [] : [[series, entries.get('n')] as const];
+    return series === undefined ? [] : [[series, entries.get(writeNumberKey)] as const];
   });
 
 /** Whether a row of any table is one of the canary's. */
-export const isCanaryRow = (inTable: string, row: { readonly external_ids?: unknown }): boolean =>
-  inTable === table && readMapColumn(row.external_ids as Json | undefined).has(seriesKey);
+export const isCanaryRow = (tableName: string, row: { readonly external_ids?: unknown }): boolean =>
+  tableName === canaryTable && readMapColumn(row.external_ids as Json | undefined).has(seriesKey);
 
 /**
  * Returns the results of a transaction's operations (RFC 7047 section 4.1.3).

@@ -17,29 +17,32 @@ import { listAddressResources, parseCib, type PacemakerConstraint } from './obse
 const cibFile = '/var/lib/pacemaker/cib/cib.xml';
 
 /**
- * By how much the active server's promotion score exceeds a backup's. The agent gives the active server 10, and a
- * backup 5 as soon as it runs (ovndb-servers.ocf).
+ * By how much the active server's promotion score exceeds a backup's. The resource agent gives the active server 10,
+ * and a backup 5 as soon as it runs (ovndb-servers.ocf).
  */
 const activeScoreLead = 5;
 
 /**
- * Finds the location constraints that together make Pacemaker promote `node` instead of `active`. Returns none if their
- * scores do not suffice.
- * @param text the XML of the CIB
+ * Finds the location constraints that together make Pacemaker promote `candidate` instead of `activeNode`. Returns none
+ * if their scores do not suffice.
  */
-export function findPromotingConstraints(text: string, node: string, active: string): readonly PacemakerConstraint[] {
-  const cib = parseCib(text);
+export function findPromotingConstraints(
+  cibXml: string,
+  candidate: string,
+  activeNode: string,
+): readonly PacemakerConstraint[] {
+  const cib = parseCib(cibXml);
   const movedResources = [ovndbClone, ovndbResource, ...listAddressResources(cib, ovndbResource)];
   const relevantConstraints = cib.constraints.filter(({ resources }) =>
     resources.some((id) => movedResources.includes(id)),
   );
-  // A constraint's gain is the score that it gives `node`, minus the score that it gives `active`.
+  // A constraint's gain is the score that it gives `candidate`, minus the score that it gives `activeNode`.
   const gains = relevantConstraints.map((constraint) => {
     const { score = 0, appliesTo } = constraint.location ?? {};
-    // A rule that is not understood may hold for either node.
+    // Quorate does not understand this constraint's rule, so assume the worst: that it favours the candidate.
     if (appliesTo === undefined) return { constraint, gain: Math.abs(score) };
     const scoreFor = (name: string) => (appliesTo(name) ? score : 0);
-    return { constraint, gain: scoreFor(node) - scoreFor(active) };
+    return { constraint, gain: scoreFor(candidate) - scoreFor(activeNode) };
   });
   const totalGain = gains.reduce((total, { gain }) => total + gain, 0);
   return totalGain < activeScoreLead ? [] : gains.filter(({ gain }) => gain > 0).map(({ constraint }) => constraint);
@@ -48,41 +51,41 @@ export function findPromotingConstraints(text: string, node: string, active: str
 /**
  * Extends the OVSDB replica comparer with a check of Pacemaker's constraints. If a constraint prefers a node, Pacemaker
  * promotes that node as soon as its servers run, before they have replicated anything. That erases the writes that the
- * node has missed. In `findTakeoverLoss`, `source` is the active node, and `survivor` is the node whose servers are
- * about to start.
+ * node has missed.
  */
 export const createPacemakerComparer = (lab: string): ReplicaComparer => ({
   ...ovsdbReplicaComparer,
   wasPromoted: async (operator, node) => {
-    const text = await tryReadNodeFile(operator, node, cibFile);
-    // The agent records the node that it has promoted in this property.
-    return typeof text === 'string' && parseCib(text).properties['OVN_REPL_INFO'] === node;
+    const cibXml = await tryReadNodeFile(operator, node, cibFile);
+    // The resource agent records the node that it has promoted in this property.
+    return typeof cibXml === 'string' && parseCib(cibXml).properties['OVN_REPL_INFO'] === node;
   },
-  findTakeoverLoss: async (operator, { source, survivor }) => {
-    const text = await tryReadNodeFile(operator, source, cibFile);
-    // Null means that there is no such file, and undefined that it could not be read.
-    if (text === null) return null;
-    if (text === undefined)
+  findTakeoverLoss: async (operator, { source: activeNode, survivor: startingNode }) => {
+    const cibXml = await tryReadNodeFile(operator, activeNode, cibFile);
+    const isCibMissing = cibXml === null;
+    const isCibUnreadable = cibXml === undefined;
+    if (isCibMissing) return null;
+    if (isCibUnreadable)
       return {
-        description: `The constraints cannot be read on ${source}, so ${survivor} may be promoted before it has any new write`,
+        description: `The constraints cannot be read on ${activeNode}, so ${startingNode} may be promoted before it has any new write`,
         advice: 'Try again.',
       };
-    const constraints = findPromotingConstraints(text, survivor, source);
+    const constraints = findPromotingConstraints(cibXml, startingNode, activeNode);
     if (constraints.length === 0) return null;
     const ids = constraints.map(({ id }) => id);
-    const removal = constraints.every(({ leftByMove }) => leftByMove)
+    const removalCommand = constraints.every(({ leftByMove: isLeftoverOfMove }) => isLeftoverOfMove)
       ? quoteRemedy(lab, actionRemedy('clear'))
-      : quoteRemedy(lab, { do: 'type', node: source, command: `pcs constraint delete ${ids.join(' ')}` });
+      : quoteRemedy(lab, { do: 'type', node: activeNode, command: `pcs constraint delete ${ids.join(' ')}` });
     return {
-      description: `Because of the ${plural(ids.length, 'constraint', 'constraints')} ${formatList(ids)}, Pacemaker would promote ${survivor} at once, and erase all that ${source} has acknowledged without it`,
-      advice: `Remove ${plural(ids.length, 'it', 'them')} first: ${removal}.`,
+      description: `Because of the ${plural(ids.length, 'constraint', 'constraints')} ${formatList(ids)}, Pacemaker would promote ${startingNode} at once, and erase all that ${activeNode} has acknowledged without it`,
+      advice: `Remove ${plural(ids.length, 'it', 'them')} first: ${removalCommand}.`,
     };
   },
 });
 
 /**
- * Returns the guard steps for a change after which Pacemaker starts the servers on these nodes. They refuse it if a
- * constraint would promote an outdated replica.
+ * Returns the guard steps for a change after which Pacemaker starts the servers on these nodes. The steps refuse the
+ * change if a constraint would promote an outdated replica.
  */
 export function staleTakeoverGuardSteps(
   view: LabView | null,
@@ -91,7 +94,7 @@ export function staleTakeoverGuardSteps(
 ): readonly Step[] {
   if (view === null) return [];
   const changes = view.databases
-    .filter(({ promotedBy }) => promotedBy !== undefined)
+    .filter(({ promotedBy: failoverManager }) => failoverManager !== undefined)
     .flatMap((database) =>
       nodes
         .filter((node) => !respondsWithRole(database, node))

@@ -10,44 +10,51 @@ import { readOvnRaftSettings } from './deploy.ts';
 import { buildChassisCleanupCommands, buildSetRemotesCommand } from './resize.ts';
 
 /**
- * The action that recovers an `ovn-raft` lab from a lost quorum. Each database becomes a new single-server cluster with
- * the contents of the surviving node's log. Then the clients are pointed at it, and the lost chassis are deleted.
+ * The action that recovers an `ovn-raft` lab from a lost quorum. Each database becomes a new single-server cluster on
+ * the surviving node, with the contents of that node's Raft log. Then the daemons are connected to the new clusters,
+ * and the chassis of the lost nodes are deleted.
  */
 export const ovnRaftRecoverAction = recoverQuorumAction({
   comparedByFiles: [],
   disposableDatabases: [],
   createComparer: () => createOvsdbFileComparer((id) => `/var/lib/ovn/ovn${id}_db.db`),
-  steps: ({ node, view, found, request, subnets }, lostNodes) => {
-    const { transport, demo } = readOvnRaftSettings(request);
-    const getAddresses = (name: string) => getNodeAddresses(name, subnets as OvnSubnets);
-    // These nodes remain in the lab. Only `node` keeps its databases, and the daemons of all of them are pointed at it.
+  steps: ({ node: survivor, view, found, request, subnets }, lostNodes) => {
+    const { transport, demo: hasDemoWorkloads } = readOvnRaftSettings(request);
+    const getAddresses = (nodeName: string) => getNodeAddresses(nodeName, subnets as OvnSubnets);
+    // These nodes remain in the lab, but only the survivor keeps its databases.
     const remainingNodes = found.nodes.filter((one) => one.state === 'running' && !lostNodes.includes(one.node));
     return [
-      commandsStep('stop', `Stop the servers of ${node}`, [buildStopServicesCommands(node, raftServices.servers)], {
-        undo: [on(node, 'sv', 'up', ...raftServices.servers)],
-        undoAtOnce: true,
-      }),
+      commandsStep(
+        'stop',
+        `Stop the servers of ${survivor}`,
+        [buildStopServicesCommands(survivor, raftServices.servers)],
+        {
+          undo: [on(survivor, 'sv', 'up', ...raftServices.servers)],
+          undoAtOnce: true,
+        },
+      ),
       commandsStep(
         'recover',
         'Make a new cluster of each database',
         raftDatabases.map((database) =>
-          buildNewClusterCommands(view, node, database.id, getRaftDatabaseFile(database)),
+          buildNewClusterCommands(view, survivor, database.id, getRaftDatabaseFile(database)),
         ),
       ),
-      commandsStep('start', `Start the servers of ${node}`, [[on(node, 'sv', 'up', ...raftServices.servers)]]),
+      commandsStep('start', `Start the servers of ${survivor}`, [[on(survivor, 'sv', 'up', ...raftServices.servers)]]),
       commandsStep(
         'clients',
         'Connect the daemons to the new clusters',
-        remainingNodes.map(({ node: name }) => [
-          buildSetRemotesCommand(getAddresses(name), [getAddresses(node)], transport),
-          on(name, 'sv', 'kill', ...(name === node ? raftServices.clients : ['ovn-controller'])),
+        remainingNodes.map(({ node: nodeName }) => [
+          buildSetRemotesCommand(getAddresses(nodeName), [getAddresses(survivor)], transport),
+          // runit restarts the killed daemons.
+          on(nodeName, 'sv', 'kill', ...(nodeName === survivor ? raftServices.clients : ['ovn-controller'])),
         ]),
         { note: 'They remember the id of the old cluster. A killed ovn-controller leaves its flows in place.' },
       ),
       commandsStep(
         'forget',
         'Remove the lost chassis',
-        [lostNodes.flatMap((one) => buildChassisCleanupCommands(node, one, demo))],
+        [lostNodes.flatMap((lostNode) => buildChassisCleanupCommands(survivor, lostNode, hasDemoWorkloads))],
         {
           isTemporaryRefusal: hasNoLeader,
         },

@@ -10,90 +10,91 @@ import type { DatapathTraversal, UnparsedFlow } from './trace-output.ts';
  * Returns the name of the router behind a port if that router is disabled, otherwise null. ovn-northd leaves such a
  * router out of the Southbound.
  */
-export function findDisabledRouterBehind(ports: PortsByName, name: string): string | null {
-  const peer = ports.get(ports.get(name)?.port.peer ?? '');
+export function findDisabledRouterBehind(ports: PortsByName, portName: string): string | null {
+  const peerName = ports.get(portName)?.port.peer ?? '';
+  const peer = ports.get(peerName);
   return peer?.kind === 'router' && !peer.owner.enabled ? getRowTitle(peer.owner) : null;
 }
 
 /**
- * Finds the name of the disabled port or router that stopped a traced packet in its last passage (its path through one
- * switch or router). The flows do not show this cause, because most flows of a disabled port are simply missing. So the
- * stage at which the packet stopped decides which port is the suspect.
- * @param sent the destination addresses of the packet as it was sent
+ * Finds the name of the disabled port or router that stopped a traced packet in the last switch or router that it
+ * traversed. The flows do not show this cause, because most flows of a disabled port are simply missing. So the stage
+ * at which the packet stopped decides which port is the suspect.
  */
 export function findDisabledCause(
   ports: PortsByName,
-  passages: readonly DatapathTraversal[],
-  sent: { readonly mac: string; readonly ip: string },
+  traversals: readonly DatapathTraversal[],
+  originalDestination: { readonly mac: string; readonly ip: string },
 ): string | null {
-  const lastPassage = passages.at(-1);
-  const ingress = ports.get(lastPassage?.inPort ?? '');
-  if (lastPassage === undefined || ingress === undefined) return null;
+  const lastTraversal = traversals.at(-1);
+  const ingress = ports.get(lastTraversal?.inPort ?? '');
+  if (lastTraversal === undefined || ingress === undefined) return null;
   const findDisabledPort = (...names: readonly string[]) =>
     names.flatMap((name) => ports.get(name) ?? []).find(isPortDisabled)?.port.name ?? null;
-  const stage = lastPassage.flows.at(-1)?.stage ?? '';
+  const findDisabledPortOrRouter = (portName: string) =>
+    findDisabledPort(portName) ?? findDisabledRouterBehind(ports, portName);
+  const stage = lastTraversal.flows.at(-1)?.stage ?? '';
   const isStoppedOnEntry = /^lr_in_admission$|^ls_in_\w*port_sec/.test(stage);
-  if (isStoppedOnEntry) return findDisabledPort(lastPassage.inPort);
+  if (isStoppedOnEntry) return findDisabledPort(lastTraversal.inPort);
   const isStoppedOnExit = /^lr_out_delivery$|^ls_out_\w*port_sec/.test(stage);
-  if (isStoppedOnExit) return findDisabledPort(...lastPassage.egress);
-  // A router does not know the MAC address of the next hop. The port with the next hop's address may be disabled.
-  if (needsMacResolution(lastPassage)) {
-    const nextHopPort = findNextHopPort(ports, lastPassage, sent.ip);
-    return nextHopPort === undefined
-      ? null
-      : (findDisabledPort(nextHopPort) ?? findDisabledRouterBehind(ports, nextHopPort));
+  if (isStoppedOnExit) return findDisabledPort(...lastTraversal.egress);
+  // The router does not know the MAC address of the next hop, perhaps because the port with that hop's IP address is
+  // disabled.
+  if (needsMacResolution(lastTraversal)) {
+    const nextHopPort = findNextHopPort(ports, lastTraversal, originalDestination.ip);
+    return nextHopPort === undefined ? null : findDisabledPortOrRouter(nextHopPort);
   }
   const isStoppedAtMacLookup = ingress.kind === 'switch' && /_l2_(lkup|unknown)$/.test(stage);
   if (!isStoppedAtMacLookup) return null;
-  // A switch has found no port for the destination MAC address. The last router on the path, if any, has set that
-  // address.
-  const lastRouterPassage = passages.findLast(({ inPort }) => ports.get(inPort)?.kind === 'router');
-  const macSetByRouter = lastRouterPassage && captureLast(lastRouterPassage, /^eth\.dst = ([\da-f:]+);$/im);
-  const destinationMac = (lastRouterPassage === undefined ? sent.mac : macSetByRouter)?.toLowerCase();
+  // A switch has found no port for the destination MAC address. That address was set by the last router on the path or,
+  // if there is none, by the sender.
+  const lastRouterTraversal = traversals.findLast(({ inPort }) => ports.get(inPort)?.kind === 'router');
+  const destinationMac = (
+    lastRouterTraversal === undefined
+      ? originalDestination.mac
+      : captureLast(lastRouterTraversal, /^eth\.dst = ([\da-f:]+);$/im)
+  )?.toLowerCase();
   if (destinationMac === undefined) return null;
   const destinationPort = ingress.owner.ports.find((port) =>
-    [port.mac, ports.get(port.peer ?? '')?.port.mac].some((one) => one?.toLowerCase() === destinationMac),
+    [port.mac, ports.get(port.peer ?? '')?.port.mac].some((mac) => mac?.toLowerCase() === destinationMac),
   );
-  return destinationPort === undefined
-    ? null
-    : (findDisabledPort(destinationPort.name) ?? findDisabledRouterBehind(ports, destinationPort.name));
+  return destinationPort === undefined ? null : findDisabledPortOrRouter(destinationPort.name);
 }
 
-/** Returns what the first group of `action` captures in the last flow whose actions match. */
-const captureLast = ({ flows }: DatapathTraversal, action: RegExp) =>
-  flows.flatMap(({ actions }) => action.exec(actions)?.[1] ?? []).at(-1);
+/** Returns what the first group of `actionPattern` captures in the last flow whose actions match. */
+const captureLast = ({ flows }: DatapathTraversal, actionPattern: RegExp) =>
+  flows.flatMap(({ actions }) => actionPattern.exec(actions)?.[1] ?? []).at(-1);
 
 /**
- * Returns the port to which a router has routed a packet (`out`), and the address of the next hop there. The routing
- * flow sets them with `outport = "lrp0";` and `reg0 = 10.0.0.1;`, or with `reg0 = ip4.dst;` if the destination is the
- * next hop.
+ * Returns the port to which a router has routed a packet, and the address of the next hop there. The routing flow sets
+ * them with `outport = "lrp0";` and `reg0 = 10.0.0.1;`, or with `reg0 = ip4.dst;` if the destination is the next hop.
  */
 export function getRoutingDecision(
-  passage: DatapathTraversal,
-  destination: string,
+  traversal: DatapathTraversal,
+  destinationIp: string,
 ): { readonly out?: string; readonly address: string } {
-  const out = captureLast(passage, /^outport = "(?:cr-)?(.*)";$/m);
-  const nextHopRegister = captureLast(passage, /^(?:xx)?reg0 = (ip[46]\.dst|[\da-f.:]+);$/m) ?? '';
+  const outPort = captureLast(traversal, /^outport = "(?:cr-)?(.*)";$/m);
+  const nextHopRegister = captureLast(traversal, /^(?:xx)?reg0 = (ip[46]\.dst|[\da-f.:]+);$/m) ?? '';
   return {
-    ...(out !== undefined && { out }),
-    address: nextHopRegister.startsWith('ip') ? destination : nextHopRegister,
+    ...(outPort !== undefined && { out: outPort }),
+    address: nextHopRegister.startsWith('ip') ? destinationIp : nextHopRegister,
   };
 }
 
 /**
- * Finds the name of the port that has the address of a router's next hop, or that leads to another router with that
- * address.
+ * Finds the name of the port through which a router reaches its next hop: the router's own output port if it is
+ * connected directly to the next hop, and otherwise a port of the switch behind that output port.
  */
-function findNextHopPort(ports: PortsByName, passage: DatapathTraversal, destination: string): string | undefined {
-  const { out, address } = getRoutingDecision(passage, destination);
+function findNextHopPort(ports: PortsByName, traversal: DatapathTraversal, destinationIp: string): string | undefined {
+  const { out: outPort, address: nextHopIp } = getRoutingDecision(traversal, destinationIp);
   const hasNextHopAddress = (name: string | null) => {
     const ownedPort = ports.get(name ?? '');
-    return ownedPort !== undefined && listPortIps(ownedPort).some((ip) => isInSubnet(ip, address));
+    return ownedPort !== undefined && listPortIps(ownedPort).some((ip) => isInSubnet(ip, nextHopIp));
   };
-  // If the router's output port leads straight to the next hop, it is the result. Otherwise the switch behind it is
-  // searched.
-  if (out === undefined || hasNextHopAddress(ports.get(out)?.port.peer ?? null)) return out;
-  const switchSidePort = [...ports.values()].find(({ kind, port }) => kind === 'switch' && port.peer === out);
+  if (outPort === undefined) return undefined;
+  const isConnectedDirectly = hasNextHopAddress(ports.get(outPort)?.port.peer ?? null);
+  if (isConnectedDirectly) return outPort;
+  const switchSidePort = [...ports.values()].find(({ kind, port }) => kind === 'switch' && port.peer === outPort);
   return switchSidePort?.owner.ports.find(({ name, peer }) => hasNextHopAddress(name) || hasNextHopAddress(peer))?.name;
 }
 
@@ -101,9 +102,9 @@ function findNextHopPort(ports: PortsByName, passage: DatapathTraversal, destina
 export function listUnparsedRules(
   network: LogicalNetwork,
   ingress: OwnedPort,
-  unparsed: readonly UnparsedFlow[],
+  unparsedFlows: readonly UnparsedFlow[],
 ): readonly UnparsedRule[] {
-  if (unparsed.length === 0) return [];
+  if (unparsedFlows.length === 0) return [];
   const rules =
     ingress.kind === 'router'
       ? ingress.owner.policies.map(({ id, priority, match }) => ({ id, match, title: `policy ${priority} (${match})` }))
@@ -111,7 +112,7 @@ export function listUnparsedRules(
           .filter(({ id }) => ingress.owner.acls.includes(id))
           .map((acl) => ({ ...acl, title: formatAclTitle(acl) }));
   return rules.flatMap((rule) => {
-    const error = unparsed.find(({ match }) => hasRuleMatch(match, rule))?.error;
+    const error = unparsedFlows.find(({ match }) => hasRuleMatch(match, rule))?.error;
     if (error === undefined) return [];
     return {
       id: rule.id,

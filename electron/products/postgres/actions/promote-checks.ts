@@ -19,12 +19,12 @@ import { getPostgresHost } from '../server-state.ts';
 import { findReplica, respondsWithRole } from '../../../core/recipes/manual-promotion.ts';
 import { checkReplicationLogin, ensureReplicationSlot } from './standby-steps.ts';
 
-/** The nodes that take part in the promotion of the standby `node` (the candidate), grouped by what happens to them. */
+/** The nodes that take part in the promotion of a standby (the candidate), grouped by what happens to them. */
 export interface PromotionParticipants {
   readonly actionRequest: ActionRequest;
   readonly database: DatabaseView;
   readonly node: string;
-  /** The primaries that respond. They are stopped. */
+  /** The primaries that respond. The promotion stops them. */
   readonly oldPrimaries: readonly string[];
   /** The other standbys that respond. */
   readonly standbys: readonly string[];
@@ -33,15 +33,15 @@ export interface PromotionParticipants {
   /** The nodes on the other side of a partition. They are not changed. */
   readonly partitionedNodes: readonly string[];
   /**
-   * The partitioned nodes with a standby that has also lost its primary. They are only compared, because one of them
-   * may be the better candidate.
+   * The partitioned nodes with a standby that has lost its primary, like the candidate. They are compared with the
+   * candidate, because one of them may be ahead of it.
    */
   readonly partitionedStandbys: readonly string[];
   /** The running nodes with data whose server does not respond. */
   readonly unresponsive: readonly string[];
-  /** The unresponsive nodes on which a primary runs. It could resume, so it is killed. */
+  /** The unresponsive nodes on which a primary runs. That primary could resume, so the promotion kills it. */
   readonly hungPrimaries: readonly string[];
-  /** The paused nodes with a primary. The whole node is killed, because no command can run in it. */
+  /** The paused nodes with a primary. The promotion kills the whole node, because no command can run in it. */
   readonly pausedPrimaries: readonly string[];
   /** The primaries that lose their role, including those that are down. */
   readonly demotedPrimaries: readonly string[];
@@ -49,16 +49,16 @@ export interface PromotionParticipants {
 
 /**
  * Returns the first check of a promotion, which runs before anything is stopped.
- * 1. The guard compares the write-ahead log (WAL) of the candidate with that of each other replica (a source). Without
- *    `force`, it fails if commits or unlogged tables would be lost.
+ * 1. The guard compares the WAL of the candidate with that of each other replica. Without `force`, it fails if commits
+ *    or unlogged tables would be lost.
  * 2. If a primary still works, the candidate must not be read-only.
- * 3. Each old primary that will follow the candidate must be able to log in to it.
+ * 3. Each old primary that will follow the candidate must be able to log in to the candidate.
  */
 export function checkCandidateStep(promotion: PromotionParticipants): Step {
   const {
     actionRequest,
     database,
-    node,
+    node: candidate,
     oldPrimaries,
     standbys,
     futureFollowers,
@@ -66,86 +66,88 @@ export function checkCandidateStep(promotion: PromotionParticipants): Step {
     partitionedStandbys,
     demotedPrimaries,
   } = promotion;
-  const sources = [...oldPrimaries, ...standbys, ...partitionedStandbys, ...unresponsive];
+  const otherReplicas = [...oldPrimaries, ...standbys, ...partitionedStandbys, ...unresponsive];
   const changes = [
-    ...sources.map((source): GuardedChange => ({ does: 'replace', database, source, survivor: node })),
+    ...otherReplicas.map((source): GuardedChange => ({ does: 'replace', database, source, survivor: candidate })),
     ...demotedPrimaries.map((one): GuardedChange => ({ does: 'demote', database, node: one })),
   ];
-  const isCandidateReceiving = oldPrimaries.length > 0 && findReplica(database, node)?.sync?.connected === true;
-  return procedureStep('compare', `Check that ${node} has every write`, async (operator) => {
+  const isCandidateReceiving = oldPrimaries.length > 0 && findReplica(database, candidate)?.sync?.connected === true;
+  return procedureStep('compare', `Check that ${candidate} has every write`, async (operator) => {
     const statesByNode = new Map<string, WalState | null>();
-    const skippedSources: string[] = [];
-    // The guard calls this for each source. It returns a description of the commits that the candidate lacks, or null.
+    const skippedReplicas: string[] = [];
+    // The guard calls this for each other replica (`source`). It describes the commits that the candidate lacks, or
+    // returns null.
     const findMissingWrites: ReplicaComparer['findMissingWrites'] = async (_operator, { source }) => {
       const replicaState = await readWalState(operator, database, source);
       statesByNode.set(source, replicaState);
-      // The source's WAL may still be in transit if the source is a running primary, or a standby that is ahead for a
-      // moment while clients write. Let the candidate catch up first then.
-      const mayBeInTransit = oldPrimaries.includes(source) || (isCandidateReceiving && standbys.includes(source));
-      const candidateState = await awaitWalCatchUp(operator, node, mayBeInTransit ? replicaState : null);
+      // A running primary can be ahead of the candidate for a moment, and so can a standby while the candidate still
+      // receives WAL. In these cases, let the candidate catch up first.
+      const mayBeAheadBriefly = oldPrimaries.includes(source) || (isCandidateReceiving && standbys.includes(source));
+      const catchUpTarget = mayBeAheadBriefly ? replicaState : null;
+      const candidateState = await awaitWalCatchUp(operator, candidate, catchUpTarget);
       const shouldSkip = unresponsive.includes(source) && isLeftBehind(replicaState, candidateState);
       if (!shouldSkip) return describeCommitLoss(operator, source, replicaState, candidateState);
-      skippedSources.push(source);
+      skippedReplicas.push(source);
       return null;
     };
+    const getStateOfReplaced = (change: GuardedChange) =>
+      change.does === 'replace' ? (statesByNode.get(change.source) ?? []) : [];
+    // Describes the losses that the user has accepted with `force`. Null if nothing is lost.
     const acceptedLosses = await runGuard(operator, {
       changes,
       comparer: { ...postgresReplicaComparer, findMissingWrites },
       consent: getActionConsent('promote', actionRequest),
-      // The advice for a refusal, given the changes that would lose data.
-      advice: (losingChanges) =>
-        describeAlternative(
-          promotion,
-          losingChanges.flatMap((one) => (one.does === 'replace' ? (statesByNode.get(one.source) ?? []) : [])),
-        ),
+      advice: (changesThatLoseData) =>
+        describeHowToKeepWrites(promotion, changesThatLoseData.flatMap(getStateOfReplaced)),
     });
-    // `acceptedLosses` above describes the losses that the user has accepted with `force`, and is null if nothing is
-    // lost.
-    if (oldPrimaries.length > 0) await refuseReadOnly(operator, actionRequest, node);
+    if (oldPrimaries.length > 0) await refuseReadOnly(operator, actionRequest, candidate);
     for (const oldPrimary of oldPrimaries.filter((one) => futureFollowers.includes(one)))
-      await checkReplicationLogin(operator, oldPrimary, node, getPostgresHost(actionRequest, node));
-    const compared = sources.filter((other) => !skippedSources.includes(other));
-    const { end } = await queryWalState(operator, node);
-    const comparedClause = compared.length === 0 ? '' : `, and lacks no commit of ${formatList(compared)}`;
-    const summary = `${node} is at ${formatWalPosition(end)}${comparedClause}.`;
+      await checkReplicationLogin(operator, oldPrimary, candidate, getPostgresHost(actionRequest, candidate));
+    const comparedReplicas = otherReplicas.filter((other) => !skippedReplicas.includes(other));
+    const { end: walEnd } = await queryWalState(operator, candidate);
+    const comparedClause =
+      comparedReplicas.length === 0 ? '' : `, and lacks no commit of ${formatList(comparedReplicas)}`;
+    const summary = `${candidate} is at ${formatWalPosition(walEnd)}${comparedClause}.`;
     const skippedNote =
-      skippedSources.length === 0 ? '' : ` Not compared, and not erased: ${formatList(skippedSources)}.`;
+      skippedReplicas.length === 0 ? '' : ` Not compared, and not erased: ${formatList(skippedReplicas)}.`;
     return `${acceptedLosses ?? summary}${skippedNote}`;
   });
 }
 
 /**
- * @throws LabError 'input/invalid' if the candidate is configured as read-only, so that a working primary would be
- *   stopped for one that accepts no writes
+ * Prevents a working primary from being stopped in favour of one that accepts no writes.
+ * @throws LabError 'input/invalid' if the candidate is configured as read-only, unless `force` is set
  */
-async function refuseReadOnly(operator: Operator, actionRequest: ActionRequest, node: string): Promise<void> {
+async function refuseReadOnly(operator: Operator, actionRequest: ActionRequest, candidate: string): Promise<void> {
   const setting = 'default_transaction_read_only';
   const query = `SELECT setting FROM pg_settings WHERE name = '${setting}' AND source = 'configuration file'`;
   const { force, howToForce } = getActionConsent('promote', actionRequest);
-  if (force || (await operator.run(asPostgres(node, 'psql', '-XAtc', query))) !== 'on') return;
-  throw new LabError('input/invalid', `${node} has ${setting} = on, so it would refuse writes as the primary.`, {
+  if (force) return;
+  const isReadOnly = (await operator.run(asPostgres(candidate, 'psql', '-XAtc', query))) === 'on';
+  if (!isReadOnly) return;
+  throw new LabError('input/invalid', `${candidate} has ${setting} = on, so it would refuse writes as the primary.`, {
     fix: `Turn it off there first. To promote it as it is: ${howToForce}`,
   });
 }
 
 /**
- * Whether a replica is unreadable or on an older timeline than the candidate, i.e. left behind by an earlier promotion.
- * Such a replica is neither compared nor erased.
+ * Whether a replica's WAL is unreadable, or on an older timeline than the candidate's (left behind by an earlier
+ * promotion). Such a replica is neither compared nor erased.
  */
 const isLeftBehind = (replicaState: WalState | null, candidateState: WalState): boolean =>
   replicaState === null || getCurrentTimeline(replicaState) < getCurrentTimeline(candidateState);
 
 /** Describes how to keep the writes of the replicas that are ahead of the candidate, or returns null if none is. */
-function describeAlternative(
-  { actionRequest, database, node, hungPrimaries }: PromotionParticipants,
-  ahead: readonly WalState[],
+function describeHowToKeepWrites(
+  { actionRequest, database, node: candidate, hungPrimaries }: PromotionParticipants,
+  replicasAhead: readonly WalState[],
 ): string | null {
-  const quoteAction = (action: string, on: string) =>
-    `${quoteRemedy(actionRequest.request.name, actionRemedy(action, on))}.`;
-  const getEnd = ({ end }: WalState) => end ?? 0n;
+  const quoteAction = (action: string, targetNode: string) =>
+    `${quoteRemedy(actionRequest.request.name, actionRemedy(action, targetNode))}.`;
+  const getWalEnd = ({ end: walEnd }: WalState) => walEnd ?? 0n;
   // Prefer a primary, and then the replica with the most WAL.
-  const [bestReplica] = ahead.toSorted(
-    (a, b) => Number(b.isPrimary) - Number(a.isPrimary) || Number(getEnd(b) - getEnd(a)),
+  const [bestReplica] = replicasAhead.toSorted(
+    (a, b) => Number(b.isPrimary) - Number(a.isPrimary) || Number(getWalEnd(b) - getWalEnd(a)),
   );
   if (bestReplica === undefined) return null;
   if (hungPrimaries.includes(bestReplica.node))
@@ -153,7 +155,7 @@ function describeAlternative(
   if (!respondsWithRole(database, bestReplica.node))
     return `Bring back the server of ${bestReplica.node}: ${quoteAction('start-server', bestReplica.node)}`;
   return bestReplica.isPrimary
-    ? `${bestReplica.node} stays the primary. Let ${node} replicate from it first.`
+    ? `${bestReplica.node} stays the primary. Let ${candidate} replicate from it first.`
     : `Promote ${bestReplica.node} instead: ${quoteAction('promote', bestReplica.node)}`;
 }
 
@@ -164,28 +166,27 @@ function describeAlternative(
 export function recheckCandidateStep({
   actionRequest,
   database,
-  node,
+  node: candidate,
   oldPrimaries,
   hungPrimaries,
 }: PromotionParticipants): Step {
   const stoppedPrimaries = [...oldPrimaries, ...hungPrimaries];
   const findMissingWrites: ReplicaComparer['findMissingWrites'] = async (operator, { source }) => {
     const replicaState = await readStoppedWalState(operator, source);
-    const candidateState = await awaitWalCatchUp(operator, node, replicaState);
-    return hungPrimaries.includes(source) && isLeftBehind(replicaState, candidateState)
-      ? null
-      : describeCommitLoss(operator, source, replicaState, candidateState);
+    const candidateState = await awaitWalCatchUp(operator, candidate, replicaState);
+    const shouldSkip = hungPrimaries.includes(source) && isLeftBehind(replicaState, candidateState);
+    return shouldSkip ? null : describeCommitLoss(operator, source, replicaState, candidateState);
   };
-  return procedureStep('compare-again', `Check that ${node} has the last writes`, async (operator) => {
+  return procedureStep('compare-again', `Check that ${candidate} has the last writes`, async (operator) => {
     const acceptedLosses = await runGuard(operator, {
-      changes: stoppedPrimaries.map((source) => ({ does: 'replace', database, source, survivor: node })),
+      changes: stoppedPrimaries.map((source) => ({ does: 'replace', database, source, survivor: candidate })),
       comparer: { findMissingWrites },
       consent: getActionConsent('promote', actionRequest),
-      advice: `Let ${node} replicate from ${formatList(stoppedPrimaries)} first.`,
+      advice: `Let ${candidate} replicate from ${formatList(stoppedPrimaries)} first.`,
     });
     return (
       acceptedLosses ??
-      `${node} has everything until the ${hungPrimaries.length === 0 ? 'shutdown' : 'end'} of ${formatList(stoppedPrimaries)}.`
+      `${candidate} has everything until the ${hungPrimaries.length === 0 ? 'shutdown' : 'end'} of ${formatList(stoppedPrimaries)}.`
     );
   });
 }
@@ -198,35 +199,35 @@ export function recheckCandidateStep({
 export function unblockFollowersStep({
   actionRequest,
   database,
-  node,
+  node: newPrimary,
   standbys,
   futureFollowers,
 }: PromotionParticipants): Step {
   return procedureStep('unblock', `Check that ${formatList(futureFollowers)} can follow`, async (operator) => {
-    const results: string[] = [];
+    const summaryLines: string[] = [];
     for (const follower of futureFollowers) {
-      const slot = await ensureReplicationSlot(operator, follower, node);
-      if (slot !== null) results.push(`${follower} has its slot ${slot}.`);
+      const slotName = await ensureReplicationSlot(operator, follower, newPrimary);
+      if (slotName !== null) summaryLines.push(`${follower} has its slot ${slotName}.`);
       if (!standbys.includes(follower)) continue;
       const replicaState = await queryWalState(operator, follower);
-      const candidateState = await queryWalState(operator, node);
-      const fork = computeFork(replicaState, candidateState);
+      const primaryState = await queryWalState(operator, newPrimary);
+      const fork = computeFork(replicaState, primaryState);
       // If the standby has nothing that the new primary lacks, it can follow without a rewind.
       if (fork !== null && endsBeforeFork(replicaState, fork)) continue;
       await runGuard(operator, {
-        changes: [{ does: 'replace', database, source: follower, survivor: node }],
-        comparer: { findMissingWrites: () => describeCommitLoss(operator, follower, replicaState, candidateState) },
+        changes: [{ does: 'replace', database, source: follower, survivor: newPrimary }],
+        comparer: { findMissingWrites: () => describeCommitLoss(operator, follower, replicaState, primaryState) },
         consent: getActionConsent('rejoin', { ...actionRequest, node: follower }),
-        advice: `${node} is the primary now. Save them first.`,
+        advice: `${newPrimary} is the primary now. Save them first.`,
       });
       for (const command of [
         stopServer(follower),
-        rewindCommand(follower, getPostgresHost(actionRequest, node)),
+        rewindCommand(follower, getPostgresHost(actionRequest, newPrimary)),
         startServer(follower),
       ])
         await operator.run(command);
-      results.push(`${follower} was ahead of ${node}, and was rewound.`);
+      summaryLines.push(`${follower} was ahead of ${newPrimary}, and was rewound.`);
     }
-    return results.join(' ');
+    return summaryLines.join(' ');
   });
 }

@@ -12,7 +12,7 @@ import { scheduleLimits } from './schedule.ts';
 const builtInFolder = join(packageRoot, 'resources', 'experiments');
 const fileSuffix = '.experiment.yaml';
 
-/** A parsed experiment with its name, and the file name to use in error messages. */
+/** A parsed experiment with its name. */
 export interface NamedExperiment extends ExperimentFile {
   /** Set if Quorate generated the experiment, to upgrade all nodes. */
   readonly isUpgrade?: true;
@@ -22,18 +22,20 @@ export interface NamedExperiment extends ExperimentFile {
 
 /** Returns the paths of the built-in experiments, by name. */
 export function listBuiltInExperimentPaths(): ReadonlyMap<string, string> {
-  const files = readdirSync(builtInFolder)
-    .filter((file) => file.endsWith(fileSuffix))
+  const fileNames = readdirSync(builtInFolder)
+    .filter((fileName) => fileName.endsWith(fileSuffix))
     .toSorted();
-  return new Map(files.map((file) => [basename(file, fileSuffix), join(builtInFolder, file)]));
+  return new Map(fileNames.map((fileName) => [basename(fileName, fileSuffix), join(builtInFolder, fileName)]));
 }
 
 /** Reads all built-in experiments. */
 export async function readBuiltInExperiments(): Promise<readonly NamedExperiment[]> {
-  return Promise.all([...listBuiltInExperimentPaths().keys()].map((shipped) => readExperimentSource({ shipped })));
+  return Promise.all(
+    [...listBuiltInExperimentPaths().keys()].map((builtInName) => readExperimentSource({ shipped: builtInName })),
+  );
 }
 
-/** Returns the summary of an experiment that lists show. */
+/** Returns the summary of an experiment, for lists. */
 export const toExperimentCard = ({ name, experiment: { title, description } }: NamedExperiment): ExperimentCard => ({
   name,
   title,
@@ -57,10 +59,10 @@ export async function readExperimentSource(source: ExperimentSource): Promise<Na
     };
   }
   if ('content' in source) {
-    const file = basename(source.fileName);
-    const { text } = decodeUserFile(Buffer.from(source.content, 'base64'), `the experiment ${file}`);
+    const fileName = basename(source.fileName);
+    const { text } = decodeUserFile(Buffer.from(source.content, 'base64'), `the experiment ${fileName}`);
     // Both `split.experiment.yaml` and `split.yaml` get the name `split`.
-    return { ...readExperiment(text), name: file.replace(/(?:\.experiment)?\.\w+$/, ''), file };
+    return { ...readExperiment(text), name: fileName.replace(/(?:\.experiment)?\.\w+$/, ''), file: fileName };
   }
   const path = listBuiltInExperimentPaths().get(source.shipped);
   if (path === undefined) throw createUnknownExperimentError(source.shipped);

@@ -14,17 +14,20 @@ import type { RecipeUnderTest } from '../../scripted/recipe-under-test.ts';
  * - `followers`: writes work, and the lab can lose some node, but not the leader.
  */
 export function isHeadlineAsExpected(recipe: RecipeUnderTest, view: LabView, expected: ExpectedVerdict): boolean {
-  const writability = canWrite(view, []);
-  const { margin, expendable } = getIdleHeadline(view);
+  const noLostNodes: readonly string[] = [];
+  const writability = canWrite(view, noLostNodes);
+  const { margin, expendable: nodesItCanLose } = getIdleHeadline(view);
   if (expected === 'split') return !writability.can && writability.cause === 'split';
   if (expected === 'no-writes')
     return !writability.can && !['split', 'unknown', 'electing'].includes(writability.cause);
   if (!writability.can) return false;
   if (expected !== 'followers') return margin === expected;
-  return expendable.length > 0 && !expendable.includes(new LabRoles(recipe, view).leader ?? '');
+  if (nodesItCanLose.length === 0) return false;
+  const leader = new LabRoles(recipe, view).leader ?? '';
+  return !nodesItCanLose.includes(leader);
 }
 
-/** Describes an expected headline, as the claim of a check. */
+/** Describes an expected headline, for the test's report. */
 export const describeExpectedHeadline = (expected: ExpectedVerdict): string => {
   if (expected === 0) return 'there is a node that it cannot lose';
   if (typeof expected === 'number') return `it can lose any ${expected} ${plural(expected, 'node', 'nodes')}`;

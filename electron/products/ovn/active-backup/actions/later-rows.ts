@@ -13,31 +13,37 @@ export interface RowsWithHistory {
   readonly log: string;
 }
 
-const recordSchema = v.looseObject({ _date: v.number(), _comment: v.optional(v.string()) });
+/** The time of something that has not happened. It is earlier than any other time. */
+const never = -Infinity;
+
+const transactionSchema = v.looseObject({ _date: v.number(), _comment: v.optional(v.string()) });
 
 /**
  * Parses a database file for the time at which each row was last inserted, changed or deleted, and the time of the last
  * compaction, in milliseconds since the epoch. Each transaction is a line of JSON with `_date`. A compaction replaces
- * all earlier ones by a single one, whose comment marks it (ovsdb(5), OVS 3.1 and 3.5).
+ * all earlier transactions by a single one, which its `_comment` identifies (ovsdb(5), OVS 3.1 and 3.5).
  */
-function parseWriteTimes(log: string): { readonly written: ReadonlyMap<string, number>; readonly compacted: number } {
-  const written = new Map<string, number>();
-  let compacted = -Infinity;
+function parseWriteTimes(transactionLog: string): {
+  readonly written: ReadonlyMap<string, number>;
+  readonly compacted: number;
+} {
+  const writtenAtByUuid = new Map<string, number>();
+  let compactedAt = never;
   // The last line can be incomplete, if the server is writing it.
-  for (const line of log.split('\n').filter((one) => one.startsWith('{') && one.endsWith('}'))) {
-    const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), recordSchema), line);
+  for (const line of transactionLog.split('\n').filter((one) => one.startsWith('{') && one.endsWith('}'))) {
+    const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), transactionSchema), line);
     if (!parsed.success) continue;
     const { _date: date, _comment: comment, ...tables } = parsed.output;
-    if (comment?.startsWith('compact') === true) compacted = date;
+    if (comment?.startsWith('compact') === true) compactedAt = date;
     else {
       // Each table of a transaction maps the UUIDs of the written rows to their new contents.
       const writtenUuids = Object.values(tables).flatMap((rows) =>
         typeof rows === 'object' && rows !== null ? Object.keys(rows) : [],
       );
-      for (const uuid of writtenUuids) written.set(uuid, date);
+      for (const uuid of writtenUuids) writtenAtByUuid.set(uuid, date);
     }
   }
-  return { written, compacted };
+  return { written: writtenAtByUuid, compacted: compactedAt };
 }
 
 /**
@@ -50,12 +56,12 @@ export function findLaterWrittenRows(
   currentActive: RowsWithHistory,
 ): readonly OvsdbRowDigest[] {
   const [formerTimes, currentTimes] = [parseWriteTimes(formerActive.log), parseWriteTimes(currentActive.log)];
-  return [...new Map([...currentActive.rows, ...formerActive.rows])].flatMap(([uuid, row]) => {
+  const rowsOfEitherReplica = new Map([...currentActive.rows, ...formerActive.rows]);
+  return [...rowsOfEitherReplica].flatMap(([uuid, row]) => {
     if (formerActive.rows.get(uuid)?.digest === currentActive.rows.get(uuid)?.digest) return [];
-    const writtenAt = formerTimes.written.get(uuid) ?? formerTimes.compacted;
-    // The time is -Infinity if the file has neither a write of the row nor a compaction.
-    const wasNeverOnFormerActive = writtenAt === -Infinity && !formerActive.rows.has(uuid);
-    const isOverwrittenLater = (currentTimes.written.get(uuid) ?? -Infinity) > writtenAt;
+    const formerWrittenAt = formerTimes.written.get(uuid) ?? formerTimes.compacted;
+    const wasNeverOnFormerActive = formerWrittenAt === never && !formerActive.rows.has(uuid);
+    const isOverwrittenLater = (currentTimes.written.get(uuid) ?? never) > formerWrittenAt;
     return wasNeverOnFormerActive || isOverwrittenLater ? [] : [row];
   });
 }
@@ -66,13 +72,13 @@ export function findLaterWrittenRows(
  */
 export const formerActiveComparer: ReplicaComparer = {
   async findMissingWrites(operator, { database, source, survivor }) {
-    const read = async (node: string): Promise<RowsWithHistory> => ({
+    const readReplica = async (node: string): Promise<RowsWithHistory> => ({
       rows: excludeTestRows(await readOvsdbRows(operator, node, database)),
       log: await operator.read(on(node, 'cat', databaseFile(database))),
     });
-    const rows = findLaterWrittenRows(await read(source), await read(survivor));
-    return rows.length === 0
+    const missingRows = findLaterWrittenRows(await readReplica(source), await readReplica(survivor));
+    return missingRows.length === 0
       ? null
-      : `${database.short} on ${survivor} lacks writes of ${source} to ${describeOvsdbRows(rows)}`;
+      : `${database.short} on ${survivor} lacks writes of ${source} to ${describeOvsdbRows(missingRows)}`;
   },
 };

@@ -2,14 +2,12 @@ import type { NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
 import { nodeTimers } from '../../../../lib/node-timers.ts';
 import { queryMicroovnDaemon } from './control-socket.ts';
 
-/**
- * The timeout of a request, which is long because the daemon first queries every member, and the interval between
- * requests.
- */
-const timingMs = { timeout: 15_000, interval: 5000 };
+/** The timeout is long because the daemon queries every member before it responds. */
+const requestTimeoutMs = 15_000;
+const pollIntervalMs = 5000;
 
 /**
- * A member in the response to `GET /core/1.0/cluster` of Quorate's re-creation of the MicroOVN daemon
+ * A member in the response to `GET /core/1.0/cluster`. The daemon is Quorate's own implementation of MicroOVN's
  * (resources/images/microovn/src/api.ts).
  */
 interface ListedMember {
@@ -24,8 +22,8 @@ export interface RespondingNode {
 }
 
 /**
- * Polls the status of every member as `microovn cluster list` shows it, e.g. `ONLINE`. The status is not in a database:
- * a daemon queries all members for it. So it is read after each change of the members, and every 5 s.
+ * Polls the status of every member as `microovn cluster list` shows it, e.g. `ONLINE`. The status is in no database
+ * that could be watched, so it is requested after each change of the members, and at an interval.
  */
 export class MemberStatusPoller {
   #statuses: ReadonlyMap<string, string> = new Map();
@@ -33,10 +31,10 @@ export class MemberStatusPoller {
   #currentFingerprint = '';
   #isPolling = false;
   #stopTimer: () => void = () => {};
-  #closed = false;
+  #isClosed = false;
 
   /**
-   * @param path the path of the daemon's control socket in a node
+   * @param controlSocketPath the path of the daemon's control socket in a node
    * @param chooseNode returns a node whose daemon responds, or null if there is none
    */
   constructor(
@@ -57,38 +55,40 @@ export class MemberStatusPoller {
 
   /**
    * Reads all statuses again if the members have changed.
-   * @param fingerprint a fingerprint, i.e. any text that changes with the members; empty if no daemon can be queried
+   * @param fingerprint any text that changes with the members; empty if no daemon can be queried
    */
   updateMembers(fingerprint: string): void {
     this.#currentFingerprint = fingerprint;
-    if (fingerprint !== this.#polledFingerprint && fingerprint !== '') void this.#poll();
+    const canQueryDaemon = fingerprint !== '';
+    if (fingerprint !== this.#polledFingerprint && canQueryDaemon) void this.#poll();
   }
 
   close(): void {
-    this.#closed = true;
+    this.#isClosed = true;
     this.#stopTimer();
   }
 
   /**
-   * Requests the statuses from one daemon. It polls again at once if the members have changed meanwhile, or else later.
+   * Requests the statuses from one daemon. Then polls again: at once if the members have changed meanwhile, and
+   * otherwise after the interval.
    */
   async #poll(): Promise<void> {
-    if (this.#isPolling || this.#closed) return;
+    if (this.#isPolling || this.#isClosed) return;
     this.#isPolling = true;
     this.#stopTimer();
     this.#polledFingerprint = this.#currentFingerprint;
     const node = this.chooseNode();
     const response =
-      node === null ? null : await queryMicroovnDaemon(node.sockets, this.path, '/core/1.0/cluster', timingMs.timeout);
+      node === null ? null : await queryMicroovnDaemon(node.sockets, this.path, '/core/1.0/cluster', requestTimeoutMs);
     this.#isPolling = false;
-    if (this.#closed) return;
+    if (this.#isClosed) return;
     const members = response === null ? [] : parseMemberStatuses(response);
     const statuses = new Map(members.map(({ name, status }) => [name, status]));
-    const changed = JSON.stringify([...statuses]) !== JSON.stringify([...this.#statuses]);
+    const haveStatusesChanged = JSON.stringify([...statuses]) !== JSON.stringify([...this.#statuses]);
     this.#statuses = statuses;
-    if (changed) this.onChange();
+    if (haveStatusesChanged) this.onChange();
     if (this.#currentFingerprint === this.#polledFingerprint)
-      this.#stopTimer = nodeTimers.after(timingMs.interval, () => void this.#poll());
+      this.#stopTimer = nodeTimers.after(pollIntervalMs, () => void this.#poll());
     else void this.#poll();
   }
 }

@@ -11,10 +11,10 @@ export interface ProbedEnd {
 
 /** A tunnel to test. Both of its ends exist. */
 export interface ProbedTunnel {
-  /** Identifies the tunnel. It changes with everything that invalidates an earlier result. */
+  /** Identifies the tunnel. The key changes whenever an earlier result becomes invalid. */
   readonly key: string;
   readonly ends: readonly [ProbedEnd, ProbedEnd];
-  /** The priority of the first test. Lower ranks are tested first. */
+  /** The order of the first tests. Lower ranks are tested first. */
   readonly rank: number;
   /** The factor by which timeouts are stretched for its nodes. */
   readonly timeoutFactor: number;
@@ -23,17 +23,18 @@ export interface ProbedTunnel {
 /** How many packets each of the two ends has received, in the order of `ProbedTunnel.ends`. */
 type Counters = readonly number[];
 
-interface TunnelTest {
+interface TunnelState {
   tunnel: ProbedTunnel;
   /** Whether packets cross the tunnel. Null before the first result, and while an end does not respond. */
   crosses: boolean | null;
   /** When the next test is due. Null before the first one. */
   dueAt: Millis | null;
-  /** The number of consecutive tests in which a packet was lost. `lostSince` is when the first of them began. */
+  /** The number of consecutive tests in which a packet was lost. */
   lost: number;
+  /** When the first of those tests began. */
   lostSince: Millis;
   /**
-   * The receive counters of both ends before the last test, if its packets were lost. They may only have been slow, so
+   * Set if the last test has lost a packet: the counters from before that test. The packet may only have been slow, so
    * the next test compares against these.
    */
   counters: Counters | null;
@@ -44,22 +45,23 @@ interface TunnelTest {
 }
 
 /**
- * The intervals between tests. `working` is the minimum for one working tunnel, and `broken` the minimum for a tunnel
- * that is down or unknown. With many tunnels, the intervals grow by `perTunnel` for each, so that the cost per second
- * does not grow with the lab.
+ * The minimum intervals between two tests of a tunnel. With many tunnels, an interval is at least `perTunnel` times
+ * their number, so that the cost per second does not grow with the lab.
  */
 const testIntervalMs = { working: 3000, perTunnel: 200, broken: 1000 };
 /**
- * A tunnel is down after this many consecutive lost tests that span at least `ms`. The first packet to an address is
- * always lost while ARP resolves it.
+ * A tunnel is down once it has lost packets in this many consecutive tests, over at least this long. One loss proves
+ * nothing: the first packet to an address is always lost while ARP resolves it.
  */
-const toleratedLoss = { tests: 8, ms: 2000 };
+const downThreshold = { tests: 8, ms: 2000 };
 /**
- * Throttles the first tests of new tunnels: at most `maxSize` run together, and each delays the next batch by
- * `msPerTest`. Every tunnel adds two entries to the kernel's ARP table, which all containers share with their host, and
- * which has room for 1024.
+ * Throttles the first tests of new tunnels, which run in batches. Every tunnel adds two entries to the kernel's ARP
+ * table, which all containers share with their host, and which has room for 1024.
  */
 const firstTestBatch = { maxSize: 45, msPerTest: 50 };
+
+const isWorking = ({ crosses, lost: consecutiveLosses }: TunnelState) => crosses === true && consecutiveLosses === 0;
+const isUntested = ({ dueAt }: TunnelState) => dueAt === null;
 
 /**
  * Tests tunnels with packets. Each end sends an empty frame into OVN's own tunnel port, and the port of the other end
@@ -70,10 +72,10 @@ const firstTestBatch = { maxSize: 45, msPerTest: 50 };
  * tunnel counts as down.
  */
 export class TunnelProbe {
-  #tests = new Map<string, TunnelTest>();
+  #states = new Map<string, TunnelState>();
   #nextBatchAt: Millis = 0;
   /** The latest time at which a test of a working tunnel is scheduled. */
-  #lastScheduledAt: Millis = 0;
+  #latestRegularTestAt: Millis = 0;
   #stopTimer: () => void = () => {};
 
   constructor(
@@ -83,7 +85,7 @@ export class TunnelProbe {
 
   /** Sets the tunnels to test. The results of all others are forgotten. */
   set(tunnels: readonly ProbedTunnel[]): void {
-    const previousTests = this.#tests;
+    const previousStates = this.#states;
     const initialState = {
       crosses: null,
       dueAt: null,
@@ -93,31 +95,32 @@ export class TunnelProbe {
       busy: false,
       tried: false,
     };
-    this.#tests = new Map(
-      tunnels.map((tunnel) => [tunnel.key, previousTests.get(tunnel.key) ?? { ...initialState, tunnel }]),
+    this.#states = new Map(
+      tunnels.map((tunnel) => [tunnel.key, previousStates.get(tunnel.key) ?? { ...initialState, tunnel }]),
     );
     const haveTunnelsChanged =
-      tunnels.length !== previousTests.size || tunnels.some(({ key }) => !previousTests.has(key));
-    if (haveTunnelsChanged) this.#schedule();
+      tunnels.length !== previousStates.size || tunnels.some(({ key }) => !previousStates.has(key));
+    if (haveTunnelsChanged) this.#setTimer();
   }
 
   /** Whether packets cross in both directions; null while unknown. */
   crosses(key: string): boolean | null {
-    return this.#tests.get(key)?.crosses ?? null;
+    return this.#states.get(key)?.crosses ?? null;
   }
 
   /** Whether a test of this tunnel has finished, with or without a result. */
   tried(key: string): boolean {
-    return this.#tests.get(key)?.tried === true;
+    return this.#states.get(key)?.tried === true;
   }
 
   /** Whether a result is imminent: the first one of a tunnel, or the decision that one is down. */
   get isResultPending(): boolean {
-    const tests = [...this.#tests.values()];
-    if (this.#nextBatchAt <= this.now() && tests.some(({ dueAt }) => dueAt === null)) return true;
-    return tests.some(({ crosses, busy, lost }) => {
-      const isLosingButNotDown = lost > 0 && crosses !== false;
-      const awaitsFirstResult = lost === 0 && busy && crosses === null;
+    const states = [...this.#states.values()];
+    const canStartBatch = this.#nextBatchAt <= this.now();
+    if (canStartBatch && states.some(isUntested)) return true;
+    return states.some(({ crosses, busy: isTestRunning, lost: consecutiveLosses }) => {
+      const isLosingButNotDown = consecutiveLosses > 0 && crosses !== false;
+      const awaitsFirstResult = consecutiveLosses === 0 && isTestRunning && crosses === null;
       return isLosingButNotDown || awaitsFirstResult;
     });
   }
@@ -126,10 +129,10 @@ export class TunnelProbe {
     this.set([]);
   }
 
-  /** Sets the timer for the earliest test that is not running at present. */
-  #schedule(): void {
+  /** Sets the timer for the next test that is due. */
+  #setTimer(): void {
     this.#stopTimer();
-    const idle = [...this.#tests.values()].filter(({ busy }) => !busy);
+    const idle = [...this.#states.values()].filter(({ busy: isTestRunning }) => !isTestRunning);
     if (idle.length === 0) return;
     const nextDueAt = Math.min(...idle.map(({ dueAt }) => dueAt ?? this.#nextBatchAt));
     this.#stopTimer = nodeTimers.after(Math.max(0, nextDueAt - this.now()), () => void this.#runDueTests());
@@ -138,76 +141,88 @@ export class TunnelProbe {
   /** Runs one round: the next batch of first tests, together with the repeated tests that are due. */
   async #runDueTests(): Promise<void> {
     const startedAt = this.now();
-    const idle = [...this.#tests.values()].filter(({ busy }) => !busy);
-    const untested = startedAt < this.#nextBatchAt ? [] : idle.filter(({ dueAt }) => dueAt === null);
+    const idle = [...this.#states.values()].filter(({ busy: isTestRunning }) => !isTestRunning);
+    const canStartBatch = startedAt >= this.#nextBatchAt;
+    const untested = canStartBatch ? idle.filter(isUntested) : [];
     const firstTests = untested.toSorted((a, b) => a.tunnel.rank - b.tunnel.rank).slice(0, firstTestBatch.maxSize);
-    const needsSeveralBatches = this.#tests.size > firstTestBatch.maxSize;
+    const needsSeveralBatches = this.#states.size > firstTestBatch.maxSize;
     if (firstTests.length > 0 && needsSeveralBatches)
       this.#nextBatchAt = startedAt + firstTests.length * firstTestBatch.msPerTest;
-    // Tests that are almost due join this round, since a round costs the same with more tunnels.
-    const earlyAllowanceMs = (test: TunnelTest) =>
-      test.crosses === true && test.lost === 0 ? testIntervalMs.working / 2 : 0;
+    // Tests of working tunnels that are almost due join this round, since a round costs the same with more tunnels.
+    const earlyAllowanceMs = (state: TunnelState) => (isWorking(state) ? testIntervalMs.working / 2 : 0);
     const due = [
       ...firstTests,
-      ...idle.filter((test) => test.dueAt !== null && test.dueAt - earlyAllowanceMs(test) <= startedAt),
+      ...idle.filter((state) => state.dueAt !== null && state.dueAt - earlyAllowanceMs(state) <= startedAt),
     ];
-    for (const test of due) Object.assign(test, { busy: true, dueAt: startedAt });
-    this.#schedule();
+    for (const state of due) {
+      state.busy = true;
+      state.dueAt = startedAt;
+    }
+    this.#setTimer();
     const results = await sendAndCount(due.map(({ tunnel }) => tunnel));
-    const changes = due.map((test, index) => this.#record(test, results[index] ?? null, startedAt));
-    this.#schedule();
-    if (changes.includes(true)) this.onChange();
+    const hasNewsPerTunnel = due.map((state, index) => this.#recordResult(state, results[index] ?? null, startedAt));
+    this.#setTimer();
+    if (hasNewsPerTunnel.includes(true)) this.onChange();
   }
 
   /** Records the result of a test, and schedules the next one. @returns whether there is something new to show */
-  #record(test: TunnelTest, counts: Counts | null, startedAt: Millis): boolean {
-    const { crosses: previousResult, lost: previousLosses, counters: baseline } = test;
-    // `crossed` is true if the counters of both ends have risen, false if a packet was lost, and null if an end did not
-    // respond.
-    const countersBefore = baseline ?? counts?.before;
-    const crossed = counts?.after.every((count, endIndex) => count > (countersBefore?.[endIndex] ?? count)) ?? null;
-    test.counters = crossed === false ? (counts?.before ?? null) : null;
+  #recordResult(state: TunnelState, counts: CounterReadings | null, startedAt: Millis): boolean {
+    const { crosses: previousResult, lost: previousLosses, counters: baseline } = state;
+    // True if the counters of both ends have risen, false if a packet was lost, and null if an end did not respond.
+    const crossed = counts === null ? null : haveBothRisen(baseline ?? counts.before, counts.after);
+    const isLost = crossed === false;
+    state.counters = isLost ? (counts?.before ?? null) : null;
     const now = this.now();
-    test.busy = false;
-    test.tried = true;
-    test.lost = crossed === false ? previousLosses + 1 : 0;
-    if (test.lost === 1) test.lostSince = startedAt;
+    state.busy = false;
+    state.tried = true;
+    state.lost = isLost ? previousLosses + 1 : 0;
+    if (state.lost === 1) state.lostSince = startedAt;
     const isDown =
-      test.lost >= toleratedLoss.tests && now - test.lostSince >= toleratedLoss.ms * test.tunnel.timeoutFactor;
+      state.lost >= downThreshold.tests && now - state.lostSince >= downThreshold.ms * state.tunnel.timeoutFactor;
     // A lost packet leaves the earlier result in place until the tunnel counts as down.
-    if (crossed !== false || isDown) test.crosses = crossed;
-    test.dueAt = this.#scheduleNextTest(test, now);
-    const hasJustGoneDown = previousResult !== false && test.crosses === false;
-    if (hasJustGoneDown) for (const { node } of test.tunnel.ends) this.#retestNodeTunnels(node, now);
-    // A result that ends a period of uncertainty is reported too, even if `crosses` stays the same.
+    if (!isLost || isDown) state.crosses = crossed;
+    state.dueAt = this.#reserveNextTestTime(state, now);
+    const hasJustGoneDown = previousResult !== false && state.crosses === false;
+    if (hasJustGoneDown) for (const { node } of state.tunnel.ends) this.#retestNodeTunnels(node, now);
+    // A result that ends a period of uncertainty is reported too, even if it equals the previous one.
     const wasUndecided = previousLosses > 0 || previousResult === null;
-    return test.crosses !== previousResult || (crossed !== false && wasUndecided);
+    return state.crosses !== previousResult || (!isLost && wasUndecided);
   }
 
   /** Returns when a tunnel is next tested, depending on whether it works, has begun to lose packets, or is broken. */
-  #scheduleNextTest({ crosses, lost }: TunnelTest, now: Millis): Millis {
-    if (crosses === true && lost === 0) {
-      this.#lastScheduledAt = Math.max(now + testIntervalMs.working, this.#lastScheduledAt + testIntervalMs.perTunnel);
-      return this.#lastScheduledAt;
+  #reserveNextTestTime(state: TunnelState, now: Millis): Millis {
+    const { crosses, lost: consecutiveLosses } = state;
+    if (isWorking(state)) {
+      this.#latestRegularTestAt = Math.max(
+        now + testIntervalMs.working,
+        this.#latestRegularTestAt + testIntervalMs.perTunnel,
+      );
+      return this.#latestRegularTestAt;
     }
     // A tunnel that has begun to lose packets is retried soon, with exponential backoff.
-    if (crosses !== false && lost > 0) return now + Math.min(500, 5 * 2 ** lost);
-    const brokenTests = [...this.#tests.values()].filter((test) => test.crosses !== true && test.dueAt !== null);
-    return now + Math.max(testIntervalMs.broken, brokenTests.length * testIntervalMs.perTunnel);
+    if (crosses !== false && consecutiveLosses > 0) return now + Math.min(500, 5 * 2 ** consecutiveLosses);
+    const downOrUnknownTunnels = [...this.#states.values()].filter(
+      (other) => other.crosses !== true && !isUntested(other),
+    );
+    return now + Math.max(testIntervalMs.broken, downOrUnknownTunnels.length * testIntervalMs.perTunnel);
   }
 
   /**
-   * If several tunnels of a node lose packets, makes its other tunnels due at once. In a large lab, their regular turn
-   * could be minutes away.
+   * If several tunnels of a node lose packets, makes its working tunnels due at once. In a large lab, their regular
+   * turn could be minutes away.
    */
   #retestNodeTunnels(node: string, now: Millis): void {
-    const nodeTests = [...this.#tests.values()].filter(({ tunnel }) => tunnel.ends.some((end) => end.node === node));
-    if (nodeTests.filter(({ lost }) => lost > 0).length < 2) return;
-    for (const test of nodeTests) if (test.crosses === true && test.lost === 0) test.dueAt = now;
+    const nodeTunnels = [...this.#states.values()].filter(({ tunnel }) => tunnel.ends.some((end) => end.node === node));
+    if (nodeTunnels.filter(({ lost: consecutiveLosses }) => consecutiveLosses > 0).length < 2) return;
+    for (const state of nodeTunnels) if (isWorking(state)) state.dueAt = now;
   }
 }
 
-interface Counts {
+const haveBothRisen = (before: Counters, after: Counters): boolean =>
+  after.every((count, endIndex) => count > (before[endIndex] ?? count));
+
+/** The counters of a tunnel before and after one test. */
+interface CounterReadings {
   readonly before: Counters;
   readonly after: Counters;
 }
@@ -216,10 +231,10 @@ interface Counts {
  * Sends a packet from both ends of each tunnel, and returns the ends' receive counters from before and after. An entry
  * is null if an end did not respond.
  */
-async function sendAndCount(tunnels: readonly ProbedTunnel[]): Promise<readonly (Counts | null)[]> {
-  const ports = new Map<ProbeBridge, number[]>();
+async function sendAndCount(tunnels: readonly ProbedTunnel[]): Promise<readonly (CounterReadings | null)[]> {
+  const portsByBridge = new Map<ProbeBridge, number[]>();
   for (const { bridge, port } of tunnels.flatMap(({ ends }) => ends))
-    ports.set(bridge, [...(ports.get(bridge) ?? []), port]);
+    portsByBridge.set(bridge, [...(portsByBridge.get(bridge) ?? []), port]);
   // Sends a request to each bridge in parallel, for all of its tested ports, and returns the responses by bridge.
   const requestFromEach = async <T>(
     bridges: readonly ProbeBridge[],
@@ -227,14 +242,14 @@ async function sendAndCount(tunnels: readonly ProbedTunnel[]): Promise<readonly 
   ) =>
     new Map(
       await Promise.all(
-        bridges.map(async (bridge) => [bridge, await request(bridge, ports.get(bridge) ?? [])] as const),
+        bridges.map(async (bridge) => [bridge, await request(bridge, portsByBridge.get(bridge) ?? [])] as const),
       ),
     );
 
-  const before = await requestFromEach([...ports.keys()], (bridge, bridgePorts) =>
+  const before = await requestFromEach([...portsByBridge.keys()], (bridge, bridgePorts) =>
     bridge.readReceivedCounts(bridgePorts),
   );
-  const responding = [...ports.keys()].filter((bridge) => before.get(bridge) !== null);
+  const responding = [...portsByBridge.keys()].filter((bridge) => before.get(bridge) !== null);
   const sent = await requestFromEach(responding, (bridge, bridgePorts) => bridge.send(bridgePorts));
   const after = await requestFromEach(responding, (bridge, bridgePorts) => bridge.readReceivedCounts(bridgePorts));
   return tunnels.map(({ ends }) => {

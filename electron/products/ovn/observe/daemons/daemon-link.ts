@@ -18,13 +18,22 @@ export interface OvnDaemon {
 }
 
 /**
- * Why a daemon does not respond. `stopped`: it does not run, and nothing tries to start it. `failing`: it does not run,
- * although runit keeps starting it. `frozen`: it got SIGSTOP. `silent`: it runs, and may be busy.
+ * Why a daemon does not respond.
+ * - `stopped`: it does not run, and nothing tries to start it.
+ * - `failing`: it does not run, although runit keeps starting it.
+ * - `frozen`: it has received SIGSTOP.
+ * - `silent`: it runs, and may be busy.
  */
 export type UnresponsiveReason = 'stopped' | 'failing' | 'frozen' | 'silent';
 
 /** How long a daemon may take to respond. */
 const responseTimeoutMs = 3000;
+
+/** The states of a process in `/proc/PID/stat`. */
+const processStates = { stoppedBySignal: 'T', dead: 'X', zombie: 'Z' } as const;
+
+const isUnresponsiveReason = (value: JsonRpcSession | number | UnresponsiveReason): value is UnresponsiveReason =>
+  typeof value === 'string';
 
 /**
  * Reads the state in which runit has been told to keep a service: `u` (up) or `d` (down). Returns an empty string if
@@ -38,23 +47,20 @@ export async function readRunitWantedState(sockets: NodeSockets, service: string
 }
 
 /**
- * A connection to the unixctl (control) socket of an OVN or Open vSwitch daemon, which is found by its pid as
- * `ovn-appctl` does. It stays open while the process lives. If the daemon does not respond, the link finds out why.
+ * A connection to the unixctl (control) socket of an OVN or Open vSwitch daemon. Like `ovn-appctl`, it finds the socket
+ * by the daemon's pid. It stays open while the process lives. If the daemon does not respond, it finds out why.
  */
 export class DaemonLink {
   /** The arguments of the daemon's command line. Empty until its process has been found. */
   argv: readonly string[] = [];
-  /**
-   * Whether the daemon is known to have run at some time. The evidence is a response, a leftover pid file, or a service
-   * that had been stopped before the initial poll. If false, the daemon's first start may still be to come.
-   */
+  /** Whether the daemon is known to have run at some time. If false, its first start may still be to come. */
   hasRun = false;
   #session: JsonRpcSession | null = null;
   #version: string | null = null;
   /** The pid of the process that responded last. */
-  #knownPid: number | null = null;
-  #hasSeenService = false;
-  #closed = false;
+  #lastRespondingPid: number | null = null;
+  #hasCheckedService = false;
+  #isClosed = false;
 
   /** @param onEnd called when a connected process exits */
   constructor(
@@ -75,7 +81,7 @@ export class DaemonLink {
   async query(...commands: readonly string[]): Promise<readonly string[] | UnresponsiveReason> {
     try {
       const session = this.#session?.closed === false ? this.#session : await this.#connect();
-      if (typeof session === 'string') return session;
+      if (isUnresponsiveReason(session)) return session;
       const responses = await Promise.all(commands.map((command) => session.call(command, [], this.#timeoutMs)));
       this.hasRun = true;
       return responses.map((response) => (typeof response === 'string' ? response.trim() : ''));
@@ -90,7 +96,7 @@ export class DaemonLink {
   async diagnose(): Promise<UnresponsiveReason> {
     try {
       const pidOrReason = await this.#findProcess();
-      return typeof pidOrReason === 'string' ? pidOrReason : 'silent';
+      return isUnresponsiveReason(pidOrReason) ? pidOrReason : 'silent';
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
       return 'silent';
@@ -98,7 +104,7 @@ export class DaemonLink {
   }
 
   close(): void {
-    this.#closed = true;
+    this.#isClosed = true;
     this.#disconnect();
   }
 
@@ -112,26 +118,28 @@ export class DaemonLink {
     session?.close();
   }
 
-  /** Finds the daemon's process, opens its socket, and reads its version. Without a running process, returns why. */
+  /**
+   * Finds the daemon's process, opens its socket, and reads its version. If no process is running, returns the reason.
+   */
   async #connect(): Promise<JsonRpcSession | UnresponsiveReason> {
-    const { program, run } = this.daemon;
+    const { program, run: runFolder } = this.daemon;
     const pid = await this.#findProcess();
-    if (typeof pid === 'string') return pid;
-    this.argv = (await this.#read(`/proc/${pid}/cmdline`)).split('\0');
-    if (this.#closed) return 'silent';
-    const socket = this.sockets.open(`${run}/${program}.${pid}.ctl`);
+    if (isUnresponsiveReason(pid)) return pid;
+    this.argv = (await this.#readFile(`/proc/${pid}/cmdline`)).split('\0');
+    if (this.#isClosed) return 'silent';
+    const socket = this.sockets.open(`${runFolder}/${program}.${pid}.ctl`);
     const session = new JsonRpcSession(program, socket, nodeTimers);
     this.#session = session;
-    // An exiting process closes its socket first. So if a process that has responded before has no socket, the session
-    // is closed at once. Waiting for the socket would keep the old status on display.
-    if (pid === this.#knownPid) socket.onAbsent(() => session.close());
+    // This process has responded before, so a missing socket means that it is exiting. Close the session at once then,
+    // because waiting for the socket would keep the old status on display.
+    if (pid === this.#lastRespondingPid) socket.onAbsent(() => session.close());
     session.onClose(() => {
       if (this.#session === session) this.onEnd();
     });
     this.#version = null;
     // The response is e.g. `ovn-northd 25.03.0`, with the version of its library in the next line.
     const versionText = await session.call('version', [], this.#timeoutMs);
-    this.#knownPid = pid;
+    this.#lastRespondingPid = pid;
     this.#version = typeof versionText === 'string' ? (/\d+\.\d[\w.]*/.exec(versionText)?.[0] ?? null) : null;
     return session;
   }
@@ -141,31 +149,30 @@ export class DaemonLink {
    * because the pid may have been reused.
    */
   async #findProcess(): Promise<number | UnresponsiveReason> {
-    const { program, run, service } = this.daemon;
-    const pid = /^\d+$/m.exec(await this.#read(`${run}/${program}.pid`))?.[0];
-    const stat = pid === undefined ? null : parseProcessStat(await this.#read(`/proc/${pid}/stat`));
-    // The kernel truncates process names to 15 characters. The state T is stopped by a signal, X is dead, and Z is a
-    // zombie.
-    const state = stat?.name === program.slice(0, 15) ? stat.state : 'X';
-    if (state === 'T') return 'frozen';
-    if (state !== 'X' && state !== 'Z') return Number(pid);
+    const { program, run: runFolder, service } = this.daemon;
+    const pid = /^\d+$/m.exec(await this.#readFile(`${runFolder}/${program}.pid`))?.[0];
+    const stat = pid === undefined ? null : parseProcessStat(await this.#readFile(`/proc/${pid}/stat`));
+    // The kernel truncates process names to 15 characters.
+    const state = stat?.name === program.slice(0, 15) ? stat.state : processStates.dead;
+    if (state === processStates.stoppedBySignal) return 'frozen';
+    if (state !== processStates.dead && state !== processStates.zombie) return Number(pid);
     if (service === undefined) {
       // A node removes old pid files when it starts, so this one is from a process that has run since.
       this.hasRun ||= pid !== undefined;
       return 'stopped';
     }
-    const runitState = await readRunitWantedState(this.sockets, service, this.#timeoutMs);
-    // runit starts a service unless it has the file `down`. So a service that is down without that file was stopped
-    // after it had run. This only holds on the first check: later, a missing file can also mean that the first start
-    // has just begun.
-    if (runitState === 'd' && !this.#hasSeenService)
+    const wantedState = await readRunitWantedState(this.sockets, service, this.#timeoutMs);
+    // runit starts a service unless it has the file `down`. So a service that is down without that file must have run,
+    // and was then stopped. This only holds on the first check: later, the file may just have been removed for the
+    // first start.
+    if (wantedState === 'd' && !this.#hasCheckedService)
       this.hasRun ||= (await readNodeFile(this.sockets, `file:/etc/service/${service}/down`, this.#timeoutMs)) === null;
-    this.#hasSeenService = true;
-    return runitState === 'u' ? 'failing' : 'stopped';
+    this.#hasCheckedService = true;
+    return wantedState === 'u' ? 'failing' : 'stopped';
   }
 
   /** Reads a file in the node. Returns an empty string if it does not exist. @throws LabError 'source/silent' */
-  async #read(path: string): Promise<string> {
+  async #readFile(path: string): Promise<string> {
     return (await readNodeFile(this.sockets, `file:${path}`, this.#timeoutMs))?.toString('latin1') ?? '';
   }
 }

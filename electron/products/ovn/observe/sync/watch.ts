@@ -25,14 +25,11 @@ export interface SyncWatchOptions {
   readonly promotedBy?: string;
   readonly isDiskFull: (node: string, database: ObservedOvnDatabase) => boolean;
   readonly onChange: () => void;
-  /** Called when a poll has only confirmed the previous state (see `ObservedLab.confirmed`). */
+  /** Called when a poll has shown no change. */
   readonly onConfirm: () => void;
 }
 
-/**
- * The interval between two polls of each server. `healthy`: while there is no problem. `newProblem`: during the first
- * `fastPollingDurationMs` of a problem. `stalled`: once the problem is older than that.
- */
+/** The interval between two polls of each server. A problem counts as new for `fastPollingDurationMs`. */
 const pollIntervalMs = { healthy: syncPollIntervalMs, newProblem: 100, stalled: 500 };
 const fastPollingDurationMs = 30_000;
 /** How long changes of rows are collected, to compare them together. */
@@ -41,25 +38,25 @@ const compareDelayMs = 150;
 const firstCompareDelayMs = 10;
 
 /**
- * Observes one active-backup database (replicated by `--sync-from`) across all nodes: which server is active, what each
- * backup replicates, and how far it is behind. Each node has a `SyncSource`, which polls the server's role, and a
- * `SyncRows`, which keeps hashes of its rows. The lag of a backup is measured by comparing those hashes. The logs of
- * active servers are searched for failed writes.
+ * Observes one active-backup database (replicated by `--sync-from`) across all nodes: which server is active, which
+ * upstream server each backup replicates from, and how far it is behind.
+ * Each node has a `SyncSource`, which polls the server's role, and a `SyncRows`, which maintains hashes of its rows.
+ * The lag of a backup is measured by comparing those hashes. The logs of active servers are searched for failed writes.
  */
 export class SyncWatch {
   readonly #sources: NodeSources<SyncSource>;
   readonly #rowSources: NodeSources<SyncRows & { readonly asking: boolean }>;
   /** For each backup: by how many `rows` it is behind, and how many of these have been `lagging` for too long. */
   readonly #lagByNode = new Map<string, { readonly meter: RowLagMeter; rows: number | null; lagging: number }>();
-  readonly #failedWrites = new Map<string, FailedWriteDetector>();
-  readonly #leaderless = new LeaderlessTimer();
+  readonly #failedWriteDetectors = new Map<string, FailedWriteDetector>();
+  readonly #leaderlessTimer = new LeaderlessTimer();
   #hasProblem = false;
   #pollIntervalMs: number = pollIntervalMs.healthy;
   #cancelSlowdown: () => void = () => {};
   #isCompareScheduled = false;
-  #stopCompare: () => void = () => {};
+  #cancelComparison: () => void = () => {};
   #view: DatabaseView | null = null;
-  #closed = false;
+  #isClosed = false;
 
   constructor(
     readonly database: ObservedOvnDatabase,
@@ -73,21 +70,20 @@ export class SyncWatch {
         database,
         now,
         onChange: (change) => {
-          if (this.#sources.get(node.name) === source) this.#changed(change);
+          if (this.#sources.get(node.name) === source) this.#handleChange(change);
         },
       });
       return source;
     });
     this.#rowSources = new NodeSources((node) =>
-      // `NodeSources` requires the field `asking`. No caller waits for the first rows through that field, so it is
-      // always false.
+      // `NodeSources` requires the field `asking`. Nobody waits for the first rows through it, so it is always false.
       Object.assign(
         new SyncRows({
           sockets: sockets(node.id),
           node: node.name,
           database,
           now,
-          onChange: () => this.#compareSoon(this.measured ? compareDelayMs : firstCompareDelayMs),
+          onChange: () => this.#scheduleComparison(this.measured ? compareDelayMs : firstCompareDelayMs),
         }),
         { asking: false },
       ),
@@ -99,29 +95,28 @@ export class SyncWatch {
   }
 
   /**
-   * The sources whose rows may be shown. Impaired active servers are left out if a healthy active server exists: a
-   * backup that cannot write reports itself as active, but its rows are stale.
+   * The sources whose rows may be shown. Impaired active servers are left out if a healthy active server exists,
+   * because a backup that cannot write reports itself as active, and its rows are stale.
    */
   get readable(): readonly SyncSource[] {
-    const active = this.view().replicas.filter(({ answers, leads }) => answers && leads === true);
-    const impairedNodes = active.filter(({ impaired }) => impaired !== undefined).map(({ node }) => node);
-    return impairedNodes.length === active.length
-      ? this.sources
-      : this.sources.filter(({ node }) => !impairedNodes.includes(node));
+    const activeReplicas = this.view().replicas.filter(({ answers, leads }) => answers && leads === true);
+    const impairedNodes = activeReplicas.filter(({ impaired }) => impaired !== undefined).map(({ node }) => node);
+    const hasHealthyActive = impairedNodes.length !== activeReplicas.length;
+    return hasHealthyActive ? this.sources.filter(({ node }) => !impairedNodes.includes(node)) : this.sources;
   }
 
   /** Sets the nodes whose servers are observed. */
   nodes(nodes: readonly WatchedNode[]): void {
     this.#sources.set(nodes);
     this.#rowSources.set(nodes);
-    for (const id of this.#failedWrites.keys())
-      if (!nodes.some((node) => node.id === id)) this.#failedWrites.delete(id);
-    this.#changed('role');
+    for (const id of this.#failedWriteDetectors.keys())
+      if (!nodes.some((node) => node.id === id)) this.#failedWriteDetectors.delete(id);
+    this.#handleChange('role');
     for (const source of this.sources) void source.poll();
   }
 
   view(): DatabaseView {
-    this.#view ??= this.#build();
+    this.#view ??= this.#buildView();
     return this.#view;
   }
 
@@ -136,28 +131,32 @@ export class SyncWatch {
     this.#view = null;
   }
 
-  /** Whether every backup that follows its source has been compared with it at least once. */
+  /** Whether every backup that follows its upstream server has been compared with it at least once. */
   get measured(): boolean {
-    return this.view().replicas.every(
-      (replica) => getReplicationStatus(replica, this.view())?.state !== 'follows' || replica.sync?.behind !== null,
-    );
+    const awaitsComparison = (replica: Replica) =>
+      getReplicationStatus(replica, this.view())?.state === 'follows' && replica.sync?.behind === null;
+    return !this.view().replicas.some(awaitsComparison);
   }
 
-  /** Returns how the replica on one node differs from that on another, or null while the rows of either are unknown. */
-  difference(source: string, replica: string): RowDifference | null {
-    const [a, b] = [this.#rows(source), this.#rows(replica)];
-    return a === null || b === null ? null : diffOvsdbRows(a, b);
+  /**
+   * Returns how the replica on `replicaNode` differs from that on `upstreamNode`, or null while the rows of either are
+   * unknown.
+   */
+  difference(upstreamNode: string, replicaNode: string): RowDifference | null {
+    const upstreamRows = this.#getRows(upstreamNode);
+    const replicaRows = this.#getRows(replicaNode);
+    return upstreamRows === null || replicaRows === null ? null : diffOvsdbRows(upstreamRows, replicaRows);
   }
 
   close(): void {
-    this.#closed = true;
+    this.#isClosed = true;
     this.#cancelSlowdown();
-    this.#stopCompare();
+    this.#cancelComparison();
     this.#sources.close();
     this.#rowSources.close();
   }
 
-  #rows(node: string): OvsdbRowDigests | null {
+  #getRows(node: string): OvsdbRowDigests | null {
     return this.#rowSources.get(node)?.rows ?? null;
   }
 
@@ -166,13 +165,13 @@ export class SyncWatch {
    * @param change `role`: a server's role or availability has changed. `facts`: a backup's lag has changed. `same`: a
    *   poll shows nothing new
    */
-  #changed(change: 'role' | 'facts' | 'same'): void {
-    if (this.#closed) return;
+  #handleChange(change: 'role' | 'facts' | 'same'): void {
+    if (this.#isClosed) return;
     this.#view = null;
-    this.#checkWrites();
+    this.#detectFailedWrites();
     if (change === 'role') {
       this.#adjustPollInterval();
-      this.#compareSoon(0);
+      this.#scheduleComparison(0);
       // If one server has a new role, others may have one too.
       for (const source of this.sources) void source.poll();
     }
@@ -180,12 +179,15 @@ export class SyncWatch {
     else this.options.onChange();
   }
 
-  /** Adapts the poll interval: all servers are polled frequently while there is a problem. */
+  /**
+   * Records whether there is an active server, and adapts the poll interval: all servers are polled frequently while
+   * there is a problem.
+   */
   #adjustPollInterval(): void {
     const quorum = getQuorum(this.view());
-    const previousLeaderlessSince = this.#leaderless.since;
-    this.#leaderless.record(quorum.leaders.length > 0, this.options.now());
-    if (previousLeaderlessSince !== this.#leaderless.since) this.#view = null;
+    const previousLeaderlessSince = this.#leaderlessTimer.since;
+    this.#leaderlessTimer.record(quorum.leaders.length > 0, this.options.now());
+    if (previousLeaderlessSince !== this.#leaderlessTimer.since) this.#view = null;
     const view = this.view();
     // A replica without a replication status, such as the active one, has no problem either.
     const isReplicationFine = (replica: Replica) =>
@@ -193,6 +195,7 @@ export class SyncWatch {
     const hasProblem =
       quorum.state === 'no-leader' || quorum.state === 'split' || !view.replicas.every(isReplicationFine);
     if (hasProblem === this.#hasProblem) {
+      // Apply the current interval to sources that are new.
       this.#setPollInterval(this.#pollIntervalMs);
       return;
     }
@@ -211,57 +214,57 @@ export class SyncWatch {
   }
 
   /** Schedules a comparison of the rows, unless one is already scheduled. */
-  #compareSoon(ms: number): void {
-    if (this.#isCompareScheduled || this.#closed) return;
+  #scheduleComparison(ms: number): void {
+    if (this.#isCompareScheduled || this.#isClosed) return;
     this.#isCompareScheduled = true;
-    this.#stopCompare = nodeTimers.after(ms, () => {
+    this.#cancelComparison = nodeTimers.after(ms, () => {
       this.#isCompareScheduled = false;
-      this.#compare();
+      this.#measureLags();
     });
   }
 
   /**
-   * Measures how far each backup is behind its source, or behind the only active server if the source is a virtual
-   * address.
+   * Measures how far each backup is behind its upstream server. If the backup replicates from a virtual address, the
+   * only active server is taken as its upstream.
    */
-  #compare(): void {
+  #measureLags(): void {
     const { replicas } = this.view();
     const { leader } = getQuorum(this.view());
-    let changed = false;
+    let hasLagChanged = false;
     let needsRecheck = false;
     for (const { node, sync } of replicas) {
       const lagState = this.#lagByNode.get(node) ?? { meter: new RowLagMeter(), rows: null, lagging: 0 };
       this.#lagByNode.set(node, lagState);
-      const sourceNode = sync === undefined ? null : (sync.node ?? leader);
-      const sourceRows = sourceNode === null ? null : this.#rows(sourceNode);
-      const replicaRows = this.#rows(node);
+      const upstreamNode = sync === undefined ? null : (sync.node ?? leader);
+      const upstreamRows = upstreamNode === null ? null : this.#getRows(upstreamNode);
+      const replicaRows = this.#getRows(node);
       const lag =
-        sourceRows === null || replicaRows === null || sync === undefined
+        upstreamRows === null || replicaRows === null || sync === undefined
           ? { rows: null, lagging: 0, young: false }
-          : lagState.meter.measure(sourceRows, replicaRows, sync.exclude, this.options.now());
-      changed ||= lag.rows !== lagState.rows || lag.lagging !== lagState.lagging;
-      // `young` means that some rows have only just begun to differ.
+          : lagState.meter.measure(upstreamRows, replicaRows, sync.exclude, this.options.now());
+      hasLagChanged ||= lag.rows !== lagState.rows || lag.lagging !== lagState.lagging;
+      // Some rows have only just begun to differ.
       needsRecheck ||= lag.young;
       lagState.rows = lag.rows;
       lagState.lagging = lag.lagging;
     }
-    if (needsRecheck) this.#compareSoon(compareDelayMs);
-    if (changed) this.#changed('facts');
+    if (needsRecheck) this.#scheduleComparison(compareDelayMs);
+    if (hasLagChanged) this.#handleChange('facts');
   }
 
   /**
    * Searches the logs of the servers that report themselves as active for failed writes. Only an active server writes
    * on behalf of clients. A backup that cannot write is covered too, because it also reports itself as active.
    */
-  #checkWrites(): void {
+  #detectFailedWrites(): void {
     for (const { id, name, state } of this.#sources.nodes) {
       const { status, answers } = this.#sources.get(name) ?? {};
       if (state !== 'running' || answers !== true || status?.state !== 'active') continue;
       const { sockets, now } = this.options;
       const detector =
-        this.#failedWrites.get(id) ??
-        new FailedWriteDetector(sockets(id), name, this.database, now, () => this.#changed('role'));
-      this.#failedWrites.set(id, detector);
+        this.#failedWriteDetectors.get(id) ??
+        new FailedWriteDetector(sockets(id), name, this.database, now, () => this.#handleChange('role'));
+      this.#failedWriteDetectors.set(id, detector);
       detector.refresh();
     }
   }
@@ -269,7 +272,7 @@ export class SyncWatch {
   /**
    * Builds the view: one replica per node with its lag and impairment, and the outage if the active server is unusable.
    */
-  #build(): DatabaseView {
+  #buildView(): DatabaseView {
     const { id, title, short, ports } = this.database;
     const { nodeAt, promotedBy } = this.options;
     const replicas = this.#sources.nodes.map((node) => {
@@ -281,7 +284,7 @@ export class SyncWatch {
         behind: lagState?.rows ?? null,
         nodeAt,
       });
-      const failedWrite = this.#failedWrites.get(node.id)?.reason ?? null;
+      const failedWrite = this.#failedWriteDetectors.get(node.id)?.reason ?? null;
       const impaired = diagnoseSyncImpairment(replica, {
         short,
         lagging: lagState?.lagging ?? 0,
@@ -302,7 +305,7 @@ export class SyncWatch {
       ...(promotedBy === undefined ? {} : { promotedBy }),
       replicas,
       ...(outage === null ? {} : { outage }),
-      ...(this.#leaderless.since === null ? {} : { leaderlessSince: this.#leaderless.since }),
+      ...(this.#leaderlessTimer.since === null ? {} : { leaderlessSince: this.#leaderlessTimer.since }),
     };
   }
 }

@@ -9,20 +9,23 @@ import { getFailedResourceId, type FailedResourceAction } from './crm-mon.ts';
 /** The timeout of a search in a log. */
 const searchTimeoutMs = 10_000;
 
+/** Stands for a log line whose search has not finished. */
+const searching = undefined;
+
 /**
  * Finds the line in Pacemaker's log for each failed resource action, for warnings to quote. The whole log is searched
- * once per failure, because the recovery writes so much that the line is soon far from the end. The agent's own output
- * is not used as a cause, because OVN's agent also prints errors when it succeeds.
+ * once per failure, because the recovery writes so much that the line is soon far from the end. The resource agent's
+ * output is not quoted, because OVN's resource agent also prints errors when it succeeds.
  */
 export class FailureLines implements ObserverPart {
-  /** The log line of each failure: undefined while the search runs, null if there is none. */
-  #lines = new Map<string, Quote | null | undefined>();
-  readonly #closing = new AbortController();
+  /** By failure key: the log line, null if the log has none, or `searching`. */
+  #linesByFailure = new Map<string, Quote | null | typeof searching>();
+  readonly #abortOnClose = new AbortController();
 
   constructor(private readonly lab: Pick<ObservedLab, 'engine' | 'nodes' | 'now' | 'reportChange'>) {}
 
   get waiting(): boolean {
-    return [...this.#lines.values()].includes(undefined);
+    return [...this.#linesByFailure.values()].includes(searching);
   }
 
   /**
@@ -30,34 +33,37 @@ export class FailureLines implements ObserverPart {
    * @param failures all that Pacemaker currently lists
    */
   setFailures(failures: readonly FailedResourceAction[]): void {
-    const previousLines = this.#lines;
-    this.#lines = new Map(
+    const previousLines = this.#linesByFailure;
+    this.#linesByFailure = new Map(
       failures.map((failure) => [getFailureKey(failure), previousLines.get(getFailureKey(failure))]),
     );
-    for (const failure of failures.filter((one) => !previousLines.has(getFailureKey(one)))) void this.#search(failure);
+    const newFailures = failures.filter((failure) => !previousLines.has(getFailureKey(failure)));
+    for (const failure of newFailures) void this.#search(failure);
   }
 
   /** Returns the log line of a failure, or null if it is not known. */
-  readonly findLine = (failure: FailedResourceAction): Quote | null => this.#lines.get(getFailureKey(failure)) ?? null;
+  readonly findLine = (failure: FailedResourceAction): Quote | null =>
+    this.#linesByFailure.get(getFailureKey(failure)) ?? null;
 
   close(): void {
-    this.#closing.abort();
+    this.#abortOnClose.abort();
   }
 
   async #search(failure: FailedResourceAction): Promise<void> {
-    const line = findFailureLogLine(failure, await this.#grepResults(failure), this.lab.now());
-    if (!this.#lines.has(getFailureKey(failure))) return;
-    this.#lines.set(getFailureKey(failure), line);
+    const line = findFailureLogLine(failure, await this.#grepLog(failure), this.lab.now());
+    const isStillListed = this.#linesByFailure.has(getFailureKey(failure));
+    if (!isStillListed) return;
+    this.#linesByFailure.set(getFailureKey(failure), line);
     this.lab.reportChange();
   }
 
   /**
-   * Returns the log lines with results of the failed resource's operations. Returns an empty string if the node cannot
-   * be queried; the warning then quotes what `crm_mon` reports.
+   * Returns the log lines that report an operation of the failed resource on its node. Returns an empty string if the
+   * node cannot be queried.
    */
-  async #grepResults(failure: FailedResourceAction): Promise<string> {
-    const id = this.lab.nodes.findByName(failure.node)?.id;
-    if (id === undefined) return '';
+  async #grepLog(failure: FailedResourceAction): Promise<string> {
+    const containerId = this.lab.nodes.findByName(failure.node)?.id;
+    if (containerId === undefined) return '';
     const argv = [
       'grep',
       '-F',
@@ -65,7 +71,9 @@ export class FailureLines implements ObserverPart {
       pacemakerLog.path,
     ];
     try {
-      return (await this.lab.engine.exec(id, argv, { timeout: searchTimeoutMs, signal: this.#closing.signal })).stdout;
+      return (
+        await this.lab.engine.exec(containerId, argv, { timeout: searchTimeoutMs, signal: this.#abortOnClose.signal })
+      ).stdout;
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
       return '';
@@ -76,16 +84,16 @@ export class FailureLines implements ObserverPart {
 const getFailureKey = ({ node, key, call, at }: FailedResourceAction): string => `${node} ${key} ${call} ${at}`;
 
 /**
- * Finds the last of these log lines that reports this failure. The controller of Pacemaker 2.1 logs `Result of monitor
- * operation for ovndb_servers on node-2: not running | … call=22 key=ovndb_servers_monitor_15000 rc=7`. Successful
- * results are skipped, because a recurring action has the same call number each time.
+ * Finds the last line of `logText` that reports this failure. Pacemaker 2.1 logs `Result of monitor operation for
+ * ovndb_servers on node-2: not running | … call=22 key=ovndb_servers_monitor_15000 rc=7`. Lines with a successful
+ * result are skipped, because a recurring action has the same call id each time.
  */
 export function findFailureLogLine(
   { node, key, call }: FailedResourceAction,
-  results: string,
+  logText: string,
   now: number,
 ): Quote | null {
-  const line = parseLogLines(results, pacemakerLog, { node, before: null, changedAt: now }).findLast(
+  const line = parseLogLines(logText, pacemakerLog, { node, before: null, changedAt: now }).findLast(
     ({ text }) => text.includes(`call=${call} key=${key}`) && !/: (?:ok|promoted|Cancelled) \|/.test(text),
   );
   return line === undefined ? null : quoteLogLine(line);
