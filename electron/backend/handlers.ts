@@ -82,10 +82,10 @@ export interface HandlerDependencies {
  */
 export function createHandlers(deps: HandlerDependencies): RpcHandlers {
   const { health, targets, images, recipes, labs, runs, terminals, captures, trials, results, walkthroughs } = deps;
-  const { challenges, actions, transfers } = deps;
+  const { challenges, actions: directChanges, transfers } = deps;
   const networks = new Networks(deps);
   const uploads = new Uploads(deps.engine);
-  const cards = new RecipeCards(deps);
+  const recipeCards = new RecipeCards(deps);
   /**
    * Validates a request without an engine, so that invalid input is reported as such even if no engine is reachable.
    * `takenNames` is empty because only an engine can list the existing labs.
@@ -96,8 +96,8 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
   };
   /** Calls `listener` when the engine's health or a recipe changes. Returns a function that unsubscribes. */
   const onEngineOrRecipeChange = (listener: () => void) => {
-    const stops = [health.watch(listener), recipes.onChange(listener)];
-    return () => stops.forEach((stop) => stop());
+    const unsubscribers = [health.watch(listener), recipes.onChange(listener)];
+    return () => unsubscribers.forEach((unsubscribe) => unsubscribe());
   };
   return {
     calls: {
@@ -105,12 +105,12 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
       'engine.places': ({ check }) => targets.list(check === true),
       'engine.forget': () => targets.forgetRemoved(),
       'damaged.remove': ({ path }) => deps.damagedFiles.remove(path),
-      'recipe.list': () => cards.list(),
+      'recipe.list': () => recipeCards.list(),
       'recipe.look': async (source) => recipes.review(source),
       'recipe.approve': (approval) => recipes.approve(approval),
       'recipe.remove': ({ name }) => recipes.remove(name),
       'recipe.keepTest': ({ hash, result }) => recipes.storeTestResult(hash, result),
-      'lab.recipe': ({ lab }) => cards.getLabRecipe(lab),
+      'lab.recipe': ({ lab }) => recipeCards.getLabRecipe(lab),
       'image.old': () => images.listOutdated(),
       'image.removeOld': () => images.removeOutdated(),
       'lab.check': (input) =>
@@ -119,13 +119,13 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
           () => requireValidRequest(input),
         ),
       'lab.deploy': async (input) => {
-        const started = await runs.deploy(requireValidRequest(input));
+        const startedRun = await runs.deploy(requireValidRequest(input));
         // Discard the capture and the Keep writing state of any earlier lab with this name.
-        await captures.discard(started.lab);
-        deps.keepWriting.discard(started.lab);
+        await captures.discard(startedRun.lab);
+        deps.keepWriting.discard(startedRun.lab);
         // The deploy is already running, so a failure to write the walkthrough's progress file is only a warning.
-        const warning = await walkthroughs.handleLabDeployed(started.lab);
-        return warning === null ? started : { ...started, warning };
+        const warning = await walkthroughs.handleLabDeployed(startedRun.lab);
+        return warning === null ? startedRun : { ...startedRun, warning };
       },
       'file.check': async ({ content, fileName, path }) => {
         const text = decodeUserFile(Buffer.from(content, 'base64'), fileName);
@@ -143,11 +143,11 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
       'lab.destroy': ({ lab, keepSnapshots }) => runs.destroy(lab, keepSnapshots),
       'lab.act': async ({ lab, action, force }) => {
         if (force !== true) await runs.guardNodes(lab, action);
-        await actions.onLab(lab, action);
+        await directChanges.onLab(lab, action);
       },
       'node.act': async ({ lab, node, action, force }) => {
         if (force !== true) await runs.guardNodes(lab, action, [node]);
-        await actions.onNode(lab, node, action);
+        await directChanges.onNode(lab, node, action);
       },
       'node.resolve': (input) => resolveLabNodeNames(deps, input),
       'upload.existing': (target, signal) => uploads.findExistingNames(target, signal),
@@ -155,10 +155,11 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
       'upload.write': (part) => uploads.write(part),
       'upload.end': ({ id }) => uploads.end(id),
       'upload.cancel': ({ id }) => uploads.cancel(id),
-      'link.set': async ({ lab, ...link }, signal) => void (await actions.setLinks({ lab, links: [link] }, signal)),
-      'links.set': (input, signal) => actions.setLinks(input, signal),
-      'links.partition': (input, signal) => actions.partition(input, signal),
-      'links.heal': (input, signal) => actions.heal(input, signal),
+      'link.set': async ({ lab, ...link }, signal) =>
+        void (await directChanges.setLinks({ lab, links: [link] }, signal)),
+      'links.set': (input, signal) => directChanges.setLinks(input, signal),
+      'links.partition': (input, signal) => directChanges.partition(input, signal),
+      'links.heal': (input, signal) => directChanges.heal(input, signal),
       'links.preview': async (input) =>
         previewLinks({ engine: await deps.engine.getForLab(input.lab), labs, images }, input),
       'links.check': async ({ on, build = false }, signal) =>
@@ -239,18 +240,23 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
     },
     topics: {
       engine: (_input, push) => health.watch(push),
-      recipes: (_input, push, end) => cards.watchList(push, end),
-      labRecipe: ({ lab }, push, end) => cards.watchLab(lab, push, end),
+      recipes: (_input, push, end) => recipeCards.watchList(push, end),
+      labRecipe: ({ lab }, push, end) => recipeCards.watchLab(lab, push, end),
       images: (_input, push) => watchImages(images, recipes, onEngineOrRecipeChange, push),
       netImage: (_input, push) => images.watchLine(netImage, push),
       labs: (_input, push) => labs.watchList(push),
       lab: ({ lab, boundPortsOnly, usage }, push, end) => {
         // `boundPortsOnly` shrinks each view to the OVN ports that are bound to a chassis.
-        const stop = labs.watch(lab, boundPortsOnly ? (view) => push(withBoundPorts(view)) : push, end, usage);
+        const stopWatchingLab = labs.watch(
+          lab,
+          boundPortsOnly ? (view) => push(withBoundPorts(view)) : push,
+          end,
+          usage,
+        );
         const stopRecordingIncidents = deps.incidents?.follow(lab);
         return () => {
           stopRecordingIncidents?.();
-          stop();
+          stopWatchingLab();
         };
       },
       network: ({ lab }, push, end) => labs.watchNetwork(lab, push, end),

@@ -21,18 +21,18 @@
    * walkthroughs, faults and tests.
    */
   interface Props {
-    parts: Pick<LabScreenServices, 'breaks' | 'tests' | 'walkthrough' | 'recording'>;
+    services: Pick<LabScreenServices, 'breaks' | 'tests' | 'walkthrough' | 'recording'>;
     /** The entries of the menu under the lab's name. */
-    items: readonly MenuEntry[];
+    labMenuItems: readonly MenuEntry[];
   }
-  let { parts, items }: Props = $props();
+  let { services, labMenuItems }: Props = $props();
 
   const words = labWords.lab;
   const shell = getShell();
   const lab = getLab();
-  const { breaks, tests, walkthrough, recording } = $derived(parts);
+  const { breaks, tests, walkthrough, recording } = $derived(services);
 
-  function showRecipe(): void {
+  function toggleLabSelection(): void {
     lab.setLabSelected(!lab.isLabSelected);
     shell.router.go({ page: 'lab', lab: lab.name });
   }
@@ -41,15 +41,20 @@
 <!-- The top bar belongs to the app, so this content is rendered into it through portals. -->
 {#if lab.liveView !== null}
   {@const { recipeTitle, nodes, place } = lab.liveView}
-  {@const chip = pageWords.top.chip(recipeTitle, nodes.length, place)}
+  {@const chipText = pageWords.top.chip(recipeTitle, nodes.length, place)}
   <Portal to="#screen-name">
     <span class="name">
-      <Menu {items} name={words.more(lab.name)} align="start">
+      <Menu items={labMenuItems} name={words.more(lab.name)} align="start">
         {#snippet trigger()}<b class="cut">{lab.name}</b><Icon icon={ChevronDown} size={14} />{/snippet}
       </Menu>
     </span>
-    <button class="chip cut" aria-pressed={lab.isLabSelected} title={words.about(lab.name)} onclick={showRecipe}>
-      {chip}
+    <button
+      class="chip cut"
+      aria-pressed={lab.isLabSelected}
+      title={words.about(lab.name)}
+      onclick={toggleLabSelection}
+    >
+      {chipText}
     </button>
     <ViewTabs />
   </Portal>

@@ -15,31 +15,32 @@
    * failover time.
    */
   interface Props {
-    name: string;
+    accessibleName: string;
     /** The results to compare. They are of one kind, and all have figures. */
     results: readonly ResultEntry[];
     /** The second column: its heading, and a text for each result. */
-    column: readonly [string, readonly string[]];
+    detailColumn: readonly [string, readonly string[]];
     /** The id of the result that is currently open. */
-    own: string;
+    openResultId: string;
     /** The lab in whose screen the links open, or null for the page of all labs. */
     lab: string | null;
   }
-  let { name, results, column, own, lab }: Props = $props();
+  let { accessibleName, results, detailColumn, openResultId, lab }: Props = $props();
 
   const rows = $derived(results.map((result) => ({ result, figures: describeResult(result).figures })));
-  /** `end` is the time at the end of the bars' axis. It is 0 if there are no bars. */
-  const { end, bars } = $derived(
+  const { end: axisEnd, bars } = $derived(
     buildDrillBars(results.flatMap((result) => (result.kind === 'drill' ? (result.figures ?? []) : []))),
   );
+  const hasBars = $derived(axisEnd > 0);
+  const [detailHeading, detailTexts] = $derived(detailColumn);
 </script>
 
-<table aria-label={name}>
+<table aria-label={accessibleName}>
   <thead>
     <tr>
       <th scope="col">{words.before.run}</th>
-      <th scope="col">{column[0]}</th>
-      {#if end > 0}<th scope="col" class="bar">{words.drill.axis(formatDrillTime(end))}</th>{/if}
+      <th scope="col">{detailHeading}</th>
+      {#if hasBars}<th scope="col" class="bar">{words.drill.axis(formatDrillTime(axisEnd))}</th>{/if}
       {#each rows[0]?.figures ?? [] as figure (figure.name)}<th scope="col" class="end">{figure.name}</th>{/each}
     </tr>
   </thead>
@@ -48,13 +49,13 @@
       {@const bar = bars[index]}
       <tr>
         <th scope="row">
-          {#if result.id === own}<b>{words.before.own}</b>
+          {#if result.id === openResultId}<b>{words.before.own}</b>
           {:else}<a href={formatRouteHash(resultsRoute(lab, result.id))}>
               {formatTimeWithDay(result.at, secondsClock.now)}
             </a>{/if}
         </th>
-        <td class="sub"><Unbroken text={column[1][index] ?? ''} /></td>
-        {#if end > 0 && bar !== undefined}<td><ResultBar {bar} /></td>{/if}
+        <td class="sub"><Unbroken text={detailTexts[index] ?? ''} /></td>
+        {#if hasBars && bar !== undefined}<td><ResultBar {bar} /></td>{/if}
         {#each figures as { name: figure, value, isBad } (figure)}
           <td class="end figures" class:bad={isBad}>{value}</td>
         {/each}
@@ -62,7 +63,7 @@
     {/each}
   </tbody>
 </table>
-{#if end > 0}<p class="dim t12">{words.drill.bars}</p>{/if}
+{#if hasBars}<p class="dim t12">{words.drill.bars}</p>{/if}
 
 <style>
   table {

@@ -22,19 +22,18 @@
   const walkthrough = getWalkthrough();
   const text = words.walkthrough;
 
-  const view = $derived(walkthrough.view?.commands[command.id]);
-  const progress = $derived(view?.state ?? 'todo');
-  /**
-   * The command cannot run while the walkthrough changes the lab, or while a value from an earlier command is missing.
-   */
-  const isBlocked = $derived(walkthrough.isWorking || view?.values.some(({ shown }) => shown === null) === true);
-  const line = $derived(view?.line ?? command.text);
-  // `command.fails` means that the walkthrough expects the command to fail.
-  const status = $derived(progress === 'done' && command.fails ? 'failedAsMeant' : progress);
+  const commandView = $derived(walkthrough.view?.commands[command.id]);
+  const progress = $derived(commandView?.state ?? 'todo');
+  /** Whether the command needs a value from an earlier command that has not provided it yet. */
+  const lacksEarlierOutput = $derived(commandView?.values.some(({ shown: value }) => value === null) === true);
+  const isBlocked = $derived(walkthrough.isWorking || lacksEarlierOutput);
+  const line = $derived(commandView?.line ?? command.text);
+  const isExpectedToFail = $derived(command.fails);
+  const displayedStatus = $derived(progress === 'done' && isExpectedToFail ? 'failedAsMeant' : progress);
   const marks = { running: 'run', done: 'ok', failedAsMeant: 'stopped', failed: 'danger' } as const;
 
   /** Runs the command, ignoring the second click of a double-click. */
-  function run({ detail: clickCount }: MouseEvent): void {
+  function runCommand({ detail: clickCount }: MouseEvent): void {
     const pressesEnter = true;
     if (clickCount < 2) void walkthrough.type(command, pressesEnter);
   }
@@ -45,15 +44,15 @@
 {:else if command.node !== null}
   <div class="command" data-state={progress}>
     <header>
-      {#if status !== 'todo'}<Mark kind={marks[status]} />{/if}
-      <span class="grow" aria-live="polite">{text.on[status]} <b>{command.node}</b></span>
+      {#if displayedStatus !== 'todo'}<Mark kind={marks[displayedStatus]} />{/if}
+      <span class="grow" aria-live="polite">{text.on[displayedStatus]} <b>{command.node}</b></span>
       <Button
         small
         icon={progress === 'done' ? RotateCw : Play}
         kind={progress === 'done' ? 'quiet' : 'plain'}
         busy={progress === 'running'}
         disabled={isBlocked}
-        onclick={run}
+        onclick={runCommand}
         aria-label="{text.runOn(command.node, progress === 'done')}: {line}"
       >
         {progress === 'done' ? text.runAgain : text.run}
@@ -64,12 +63,12 @@
       disabled={isBlocked}
       title={text.type(command.node)}
       aria-label="{text.type(command.node)}: {line}"
-      onclick={() => void walkthrough.type(command, false)}
+      onclick={() => void walkthrough.type(command, /* pressesEnter */ false)}
     >
       <SquareTerminal size={14} aria-hidden="true" />
       <code><Unbroken text={line} /></code>
     </button>
-    {#if view !== undefined}<CommandOutcome {view} isExpectedToFail={command.fails} />{/if}
+    {#if commandView !== undefined}<CommandOutcome view={commandView} {isExpectedToFail} />{/if}
   </div>
 {/if}
 

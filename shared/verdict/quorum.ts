@@ -17,7 +17,8 @@ export const getTally = memoisePerView((database): Tally =>
 export const getQuorum = memoisePerView((database): Quorum => {
   const tally = getTally(database);
   // An election finishes by itself, so the votes already determine what can fail afterwards.
-  const hasMargin = tally.state === 'quorum' || (tally.state === 'no-leader' && tally.votes);
+  const isElecting = tally.state === 'no-leader' && tally.votes;
+  const hasMargin = tally.state === 'quorum' || isElecting;
   return { ...tally, canLose: hasMargin ? computeMargin(listDatabaseRequirements(database, tally)) : 0 };
 });
 

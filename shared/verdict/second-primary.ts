@@ -7,10 +7,8 @@ import { getQuorum } from './quorum.ts';
 import type { Remedy } from './remedy.ts';
 
 // The single place that decides whether bringing a node back creates a second primary (split brain). Buttons,
-// confirmation dialogs and the command line all use it.
-// Only databases without votes are at risk. `promotedBy` names their failover manager (such as Patroni), and is missing
-// if users promote by hand. The `kind` of a replica that is down is `gone` (node stopped), `frozen` (node paused) or
-// `stopped` (node runs, server does not). `none` means that the node has no replica.
+// confirmation dialogs and the command line all use it. Only databases without votes are at risk. A replica that is
+// down has the kind `gone` (node stopped), `frozen` (node paused) or `stopped` (node runs, server does not).
 
 type Lab = Pick<VerdictInput, 'nodes' | 'databases'>;
 type Actions = readonly Pick<ActionInfo, 'id' | 'repairs'>[];
@@ -55,32 +53,32 @@ export function willReturnAsPrimary({ kind, leads, startsLeading }: Replica): bo
  */
 export function findSecondPrimaryRisk(
   lab: Lab,
-  method: ReturnAction,
+  returnAction: ReturnAction,
   nodes: readonly string[],
   actions: Actions,
 ): SecondPrimaryRisk | null {
   const replacedPrimaryRisks = nodes.flatMap((node) => {
-    const [caution] = lab.databases.flatMap((database) => describeSplitBrainRisk(lab, database, node, method) ?? []);
+    const [caution] = lab.databases.flatMap(
+      (database) => describeSplitBrainRisk(lab, database, node, returnAction) ?? [],
+    );
     return caution === undefined ? [] : [{ nodes: [node], caution }];
   });
-  const otherReturningNodes = nodes.filter((node) => !replacedPrimaryRisks.some((one) => one.nodes.includes(node)));
-  const risks = [
-    ...replacedPrimaryRisks,
-    ...lab.databases.flatMap((database) => findRivalPrimaries(database, otherReturningNodes) ?? []).slice(0, 1),
-  ];
-  const riskyNodes = risks.flatMap((one) => one.nodes);
+  const otherReturningNodes = nodes.filter((node) => !replacedPrimaryRisks.some((risk) => risk.nodes.includes(node)));
+  const rivalryRisks = lab.databases.flatMap((database) => findRivalPrimaries(database, otherReturningNodes) ?? []);
+  const risks = [...replacedPrimaryRisks, ...rivalryRisks.slice(0, 1)];
+  const riskyNodes = risks.flatMap((risk) => risk.nodes);
   const [firstRiskyNode] = riskyNodes;
   if (firstRiskyNode === undefined) return null;
   // Starting is only offered for nodes that are stopped.
   const safeNodes = nodes.filter(
-    (node) => !riskyNodes.includes(node) && (method !== 'start' || getNodeState(lab, node) === 'stopped'),
+    (node) => !riskyNodes.includes(node) && (returnAction !== 'start' || getNodeState(lab, node) === 'stopped'),
   );
   return {
     nodes: riskyNodes,
     caution: risks.map(({ caution }) => caution).join(' '),
     safeRemedy:
       safeNodes.length > 0
-        ? { do: method, nodes: safeNodes }
+        ? { do: returnAction, nodes: safeNodes }
         : (findRejoinRemedy(lab, firstRiskyNode, actions) ?? findKillRemedy(lab, firstRiskyNode)),
   };
 }
@@ -102,22 +100,24 @@ export function findRemedySecondPrimaryRisk(lab: Lab, remedy: Remedy, actions: A
  */
 export function findRejoinRemedy(lab: Lab, node: string, actions: Actions): Extract<Remedy, { do: 'action' }> | null {
   const action = actions.find(({ repairs }) => repairs === 'old primary')?.id;
-  const manualDatabases = lab.databases.filter((one) => !hasVotes(one) && one.promotedBy === undefined);
-  const database = manualDatabases.find((one) => {
-    const replica = findNodeReplica(one, node);
+  const handPromotedDatabases = lab.databases.filter(isPromotedByHand);
+  const formerlyLedDatabase = handPromotedDatabases.find((database) => {
+    const replica = findNodeReplica(database, node);
     if (replica === undefined || willReturnAsPrimary(replica) === false) return false;
     return ['gone', 'frozen', 'stopped'].includes(replica.kind) || replica.cut === true;
   });
-  const hasReachablePrimary = (one: DatabaseView) => {
-    const [primary, secondPrimary] = getQuorum(one).leaders.filter((other) => other !== node);
+  const hasReachablePrimary = (database: DatabaseView) => {
+    const [primary, secondPrimary] = getQuorum(database).leaders.filter((other) => other !== node);
     if (primary === undefined || secondPrimary !== undefined) return false;
-    return findNodeReplica(one, primary)?.cut !== true && !isCutFrom(findNodeReplica(one, node), primary);
+    return findNodeReplica(database, primary)?.cut !== true && !isCutFrom(findNodeReplica(database, node), primary);
   };
-  if (action === undefined || database === undefined || !manualDatabases.every(hasReachablePrimary)) return null;
-  return { do: 'action', action, node, backAs: getRolePhrases(database).backup };
+  if (action === undefined || formerlyLedDatabase === undefined || !handPromotedDatabases.every(hasReachablePrimary))
+    return null;
+  return { do: 'action', action, node, backAs: getRolePhrases(formerlyLedDatabase).backup };
 }
 
-const findNodeReplica = ({ replicas }: DatabaseView, node: string) => replicas.find((one) => one.node === node);
+const isPromotedByHand = (database: DatabaseView) => !hasVotes(database) && database.promotedBy === undefined;
+const findNodeReplica = ({ replicas }: DatabaseView, node: string) => replicas.find((replica) => replica.node === node);
 const getNodeState = ({ nodes }: Lab, node: string) => nodes.find(({ name }) => name === node)?.state;
 
 /**
@@ -125,46 +125,51 @@ const getNodeState = ({ nodes }: Lab, node: string) => nodes.find(({ name }) => 
  * follower, whereas a resumed server continues as the primary.
  */
 function findKillRemedy(lab: Lab, node: string): Remedy | null {
-  const isManaged = lab.databases.some(({ promotedBy }) => promotedBy !== undefined);
-  return isManaged && getNodeState(lab, node) === 'paused' ? { do: 'kill', nodes: [node] } : null;
+  const hasFailoverManager = lab.databases.some(({ promotedBy: failoverManager }) => failoverManager !== undefined);
+  return hasFailoverManager && getNodeState(lab, node) === 'paused' ? { do: 'kill', nodes: [node] } : null;
 }
 
 /**
  * Returns the warning text if this node would come back as a primary although another has replaced it, and otherwise
  * null.
  */
-function describeSplitBrainRisk(lab: Lab, database: DatabaseView, node: string, method: ReturnAction): string | null {
+function describeSplitBrainRisk(
+  lab: Lab,
+  database: DatabaseView,
+  node: string,
+  returnAction: ReturnAction,
+): string | null {
   const replica = findNodeReplica(database, node);
-  const { promotedBy, short } = database;
+  const { promotedBy: failoverManager, short: databaseName } = database;
   if (hasVotes(database) || replica === undefined || willReturnAsPrimary(replica) === false) return null;
   const state = getNodeState(lab, node);
-  const startsAfresh = method !== 'reconnect' && state !== 'paused';
-  // Each method only affects a node in a certain state, e.g. `reconnect` a running node that is cut.
+  const startsAfresh = returnAction !== 'reconnect' && state !== 'paused';
+  // Each action only affects a node in a certain state, e.g. `reconnect` a running node that is cut.
   const changesNothing = {
     reconnect: state !== 'running' || replica.cut !== true || replica.kind === 'stopped',
     restart: replica.answers,
     start: state === 'running',
     resume: state === 'running',
-  }[method];
+  }[returnAction];
   // A failover manager starts every server as a follower, so a fresh start is safe under one.
-  if (changesNothing || (startsAfresh && promotedBy !== undefined)) return null;
+  if (changesNothing || (startsAfresh && failoverManager !== undefined)) return null;
   const successors = listSuccessors(replica, database);
   if (successors.length === 0) return null;
-  const { theActive, areActive } = getRolePhrases(database);
+  const { theActive: thePrimary, areActive } = getRolePhrases(database);
   const formerRole =
     willReturnAsPrimary(replica) === null
-      ? `If ${node} was ${theActive} of ${short}, it`
-      : `${node} was ${theActive} of ${short}, and`;
+      ? `If ${node} was ${thePrimary} of ${databaseName}, it`
+      : `${node} was ${thePrimary} of ${databaseName}, and`;
   const situation = replica.answers
-    ? `${node} is disconnected, and still acts as ${theActive} of ${short}`
+    ? `${node} is disconnected, and still acts as ${thePrimary} of ${databaseName}`
     : `${formerRole} comes back in that role`;
-  const replacement = getQuorum(database).leaders.some((one) => one !== node)
+  const replacement = getQuorum(database).leaders.some((leader) => leader !== node)
     ? `${areActive(successors)} now`
     : `${formatList(successors)} has replaced it`;
   const consequence =
-    promotedBy === undefined
+    failoverManager === undefined
       ? 'Once it is back, clients can write to both, and only the writes of one can be kept.'
-      : `${promotedBy} then chooses whose writes are lost. To keep those of ${formatList(successors)}, kill ${node} and start it instead.`;
+      : `${failoverManager} then chooses whose writes are lost. To keep those of ${formatList(successors)}, kill ${node} and start it instead.`;
   return `${situation}, although ${replacement}. This is split brain. ${consequence}`;
 }
 
@@ -178,7 +183,7 @@ function listSuccessors(replica: Replica, database: DatabaseView): readonly stri
   const currentPrimaries = getQuorum(database).leaders.filter((node) => node !== replica.node);
   if (currentPrimaries.length > 0) return currentPrimaries;
   const downPrimaries = database.replicas.filter(
-    (one) => one !== replica && !one.answers && willReturnAsPrimary(one) !== false,
+    (other) => other !== replica && !other.answers && willReturnAsPrimary(other) !== false,
   );
   // The fallbacks make each comparison false if a term is unknown.
   const primariesInLaterTerm = downPrimaries.filter(
@@ -204,16 +209,18 @@ function findRivalPrimaries(
   database: DatabaseView,
   nodes: readonly string[],
 ): Omit<SecondPrimaryRisk, 'safeRemedy'> | null {
-  if (hasVotes(database) || database.promotedBy !== undefined) return null;
+  if (!isPromotedByHand(database)) return null;
   const rivals = database.replicas
-    .filter((one) => nodes.includes(one.node) && !one.answers && willReturnAsPrimary(one) === true)
+    .filter((replica) => nodes.includes(replica.node) && !replica.answers && willReturnAsPrimary(replica) === true)
     .map(({ node }) => node);
   if (rivals.length < 2) return null;
-  const { theActive } = getRolePhrases(database);
-  const followers = database.replicas.filter((one) => nodes.includes(one.node) && one.startsLeading === false);
+  const { theActive: thePrimary } = getRolePhrases(database);
+  const followers = database.replicas.filter(
+    (replica) => nodes.includes(replica.node) && replica.startsLeading === false,
+  );
   const hint = followers.length === 0 ? '' : ` Once it runs, ${followers[0]?.node} shows which one that is.`;
   return {
     nodes: rivals,
-    caution: `${formatList(rivals)} each come back as ${theActive} of ${database.short}. Together they are split brain, so start only the one that was promoted last.${hint}`,
+    caution: `${formatList(rivals)} each come back as ${thePrimary} of ${database.short}. Together they are split brain, so start only the one that was promoted last.${hint}`,
   };
 }

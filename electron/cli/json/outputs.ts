@@ -53,10 +53,10 @@ import {
 } from './trials.ts';
 
 /**
- * The internal type behind each `--json` output that is made from the model. Commands build the other outputs directly
- * in their public form.
+ * The internal type behind each `--json` output that has one. Commands build the other outputs directly in their public
+ * form.
  */
-interface OutputModels {
+interface InternalTypeByOutput {
   readonly inspect: LabInspection;
   readonly list: readonly ListedLab[];
   readonly recipes: readonly RecipeCard[];
@@ -99,11 +99,14 @@ export type OutputName = keyof Json.Outputs;
  * The value that a command passes in to print the output `Name`: its internal type if it has one, otherwise its public
  * type.
  */
-export type OutputSource<Name extends OutputName> = Name extends keyof OutputModels
-  ? OutputModels[Name]
+export type OutputSource<Name extends OutputName> = Name extends keyof InternalTypeByOutput
+  ? InternalTypeByOutput[Name]
   : Json.Outputs[Name];
 
-/** The public keys of every `--json` output, with the type of each. Keys that are not listed here are never printed. */
+/**
+ * The public keys of every `--json` output, with the type of each. An array stands for a list of its element. Keys that
+ * are not listed here are never printed.
+ */
 export const outputKeys: { readonly [Name in OutputName]: JsonKeys<OutputSource<Name>, Json.Outputs[Name]> } = {
   inspect: inspectionKeys,
   list: [labSummaryKeys],

@@ -28,13 +28,13 @@ export const buildPipeCommand = (
 export interface PipeEvents {
   /** Reports the ports on which something listens in the node: once when the program starts, then at each change. */
   onListening(ports: ReadonlySet<number>): void;
-  /** A client was reset before it reached the server. @param why the reason, worded as the end of a sentence */
-  onRefused(port: number, why: string): void;
+  /** A client was reset before it reached the server. @param reason worded as the end of a sentence */
+  onRefused(port: number, reason: string): void;
   /**
    * The program has exited. Called before the clients are reset.
-   * @param why its error output or exit code; null if the node has died, or the connection to it broke
+   * @param reason its error output or exit code; null if the node has died, or the connection to it broke
    */
-  onEnded(why: string | null): void;
+  onEnded(reason: string | null): void;
 }
 
 /**
@@ -67,8 +67,8 @@ export class PortPipe {
       errorOutput = nonFrameOutput;
       attached.endInput();
     });
-    attached.onEnd((code) => {
-      const exitReason = code === null ? null : errorOutput.trim() || `exit code ${code}`;
+    attached.onEnd((exitCode) => {
+      const exitReason = exitCode === null ? null : errorOutput.trim() || `exit code ${exitCode}`;
       events.onEnded(exitReason);
       for (const connection of this.#connections.values()) connection.break();
     });

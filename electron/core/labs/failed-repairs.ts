@@ -4,8 +4,8 @@ import type { Warning } from '../../../shared/model/warning.ts';
 import { getRepairKey } from '../../../shared/verdict/remedy.ts';
 
 /**
- * How long a failed repair is not offered again. The suppression expires because the user may have fixed the cause of
- * the failure in a terminal, which the history does not show.
+ * For how long a failed repair is no longer offered. That expires, because the user may have fixed the cause of the
+ * failure in a terminal, which the history does not show.
  */
 const suppressMs = 180_000;
 
@@ -16,12 +16,13 @@ const suppressMs = 180_000;
 export type WatchHistory = (onHistory: (history: LabHistory) => void) => () => void;
 
 /**
- * Keeps a lab from offering the repairs that have failed since its last successful change. It finds them in the lab's
- * command history, where the entry of a failed repair has that repair's key in `failedRepair`.
+ * Keeps a lab from offering the repairs (the remedies of its warnings) that have failed since its last successful
+ * change. It finds them in the lab's command history, where an entry's `failedRepair` is the key of the repair that
+ * failed.
  */
 export class FailedRepairs {
-  /** The history entries after the last successful one. Null until the history was read. */
-  #failed: readonly HistoryEntry[] | null = null;
+  /** Null until the history was read. */
+  #entriesSinceLastSuccess: readonly HistoryEntry[] | null = null;
   #unwatch: (() => void) | null = null;
 
   constructor(
@@ -31,17 +32,20 @@ export class FailedRepairs {
 
   /** False only while the history has been requested and has not arrived yet. */
   get settled(): boolean {
-    return this.#unwatch === null || this.#failed !== null;
+    return this.#unwatch === null || this.#entriesSinceLastSuccess !== null;
   }
 
-  /** Returns the view without the failed repairs. The history is only read once the lab has a warning. */
+  /**
+   * Returns the view with the failed repairs removed from its warnings, and listed in `failedRepairs`. The history is
+   * only read once the lab has a warning.
+   */
   mark(view: LabView): LabView {
     if (view.warnings.length === 0) return view;
     this.#unwatch ??= this.watch(({ entries }) => {
-      this.#failed = entries.slice(entries.findLastIndex(({ state }) => state === 'done') + 1);
+      this.#entriesSinceLastSuccess = entries.slice(entries.findLastIndex(({ state }) => state === 'done') + 1);
       this.onChange();
     });
-    const recentFailures = (this.#failed ?? []).filter(
+    const recentFailures = (this.#entriesSinceLastSuccess ?? []).filter(
       ({ failedRepair, endedAt }) => failedRepair !== undefined && view.at - (endedAt ?? 0) < suppressMs,
     );
     if (recentFailures.length === 0) return view;
@@ -60,15 +64,15 @@ export class FailedRepairs {
 /** Removes the failed repairs from a warning, and says so in its advice. */
 function dropFailedRemedies(failures: readonly HistoryEntry[], warning: Warning): Warning {
   const { remedies = [], ...warningWithoutRemedies } = warning;
-  const entry = failures.findLast(({ failedRepair }) =>
+  const lastFailure = failures.findLast(({ failedRepair }) =>
     remedies.some((remedy) => getRepairKey(remedy) === failedRepair),
   );
-  if (entry === undefined) return warning;
-  const remaining = remedies.filter((remedy) =>
+  if (lastFailure === undefined) return warning;
+  const remainingRemedies = remedies.filter((remedy) =>
     failures.every(({ failedRepair }) => failedRepair !== getRepairKey(remedy)),
   );
-  const fix = `"${entry.title}" has just failed.`;
-  return remaining.length === 0
+  const fix = `"${lastFailure.title}" has just failed.`;
+  return remainingRemedies.length === 0
     ? { ...warningWithoutRemedies, fix: `${fix} No other repair is known.` }
-    : { ...warningWithoutRemedies, fix, remedies: remaining };
+    : { ...warningWithoutRemedies, fix, remedies: remainingRemedies };
 }

@@ -2,8 +2,8 @@ import { Duplex } from 'node:stream';
 import type { WebSocket } from 'ws';
 
 /**
- * The websockets of a command, under the names that Incus gives them. With a terminal, `0` carries both input and
- * output, and `1` and `2` are absent.
+ * The websockets of a command, under the names that Incus gives them: `0` is stdin, `1` stdout and `2` stderr. With a
+ * terminal, `0` also carries the output, and `1` and `2` are absent.
  */
 export interface ExecSockets {
   readonly '0': WebSocket;
@@ -19,16 +19,16 @@ export interface ExecSockets {
  * `close` once its output has also been read.
  */
 export class ExecStream extends Duplex {
-  readonly #outputs: readonly WebSocket[];
+  readonly #outputSockets: readonly WebSocket[];
   #openOutputCount: number;
   #hasExited = false;
 
   constructor(private readonly sockets: ExecSockets) {
     super({ autoDestroy: false, readableHighWaterMark: 64 * 1024 });
-    const { '0': terminal, '1': stdout, '2': stderr, control } = sockets;
-    this.#outputs = stdout === undefined || stderr === undefined ? [terminal] : [stdout, stderr];
-    this.#openOutputCount = this.#outputs.length;
-    for (const [index, socket] of this.#outputs.entries()) this.#forwardOutput(socket, index + 1);
+    const { '0': stdinOrTerminal, '1': stdout, '2': stderr, control } = sockets;
+    this.#outputSockets = stdout === undefined || stderr === undefined ? [stdinOrTerminal] : [stdout, stderr];
+    this.#openOutputCount = this.#outputSockets.length;
+    for (const [index, socket] of this.#outputSockets.entries()) this.#forwardOutput(socket, index + 1);
     control.once('close', () => {
       this.#hasExited = true;
       this.emit('over');
@@ -38,7 +38,7 @@ export class ExecStream extends Duplex {
   }
 
   override _read(): void {
-    for (const socket of this.#outputs) if (socket.isPaused) socket.resume();
+    for (const socket of this.#outputSockets) if (socket.isPaused) socket.resume();
   }
 
   override _write(chunk: Buffer, _encoding: BufferEncoding, done: () => void): void {
@@ -59,11 +59,14 @@ export class ExecStream extends Duplex {
   }
 
   get #hasTerminal(): boolean {
-    return this.#outputs.length === 1;
+    return this.#outputSockets.length === 1;
   }
 
-  /** Forwards the messages of an output socket to the reader, with backpressure. @param stream 1: stdout, 2: stderr */
-  #forwardOutput(socket: WebSocket, stream: number): void {
+  /**
+   * Forwards the messages of an output socket to the reader, with backpressure.
+   * @param fileDescriptor 1 for stdout, 2 for stderr
+   */
+  #forwardOutput(socket: WebSocket, fileDescriptor: number): void {
     let hasEnded = false;
     const endOutput = () => {
       if (hasEnded) return;
@@ -76,8 +79,8 @@ export class ExecStream extends Duplex {
       // Incus marks the end of the output with an empty message, and then waits until the client closes the socket.
       if (data.length === 0) return endOutput();
       if (this.destroyed) return;
-      const readerWantsMore = this.push(this.#hasTerminal ? data : encodeFrame(stream, data));
-      if (!readerWantsMore) for (const output of this.#outputs) output.pause();
+      const readerWantsMore = this.push(this.#hasTerminal ? data : encodeFrame(fileDescriptor, data));
+      if (!readerWantsMore) for (const output of this.#outputSockets) output.pause();
     });
     socket.on('close', endOutput);
   }
@@ -95,10 +98,10 @@ function closeSocket(socket: WebSocket): void {
   socket.close();
 }
 
-/** Prefixes output with the multiplexing header: the stream number, three zero bytes, and the length. */
-function encodeFrame(stream: number, bytes: Buffer): Buffer {
+/** Prefixes output with the multiplexing header: the file descriptor, three zero bytes, and the length. */
+function encodeFrame(fileDescriptor: number, bytes: Buffer): Buffer {
   const header = Buffer.alloc(8);
-  header[0] = stream;
+  header[0] = fileDescriptor;
   header.writeUInt32BE(bytes.length, 4);
   return Buffer.concat([header, bytes]);
 }

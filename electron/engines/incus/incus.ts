@@ -38,32 +38,30 @@ const commandTimeoutMs = 10_000;
  * Exported scripts use Docker, and so deploy the lab on this computer: a script has to create networks, which only an
  * administrator can do in Incus.
  */
-const script = createDockerCommandLines('docker');
+const scriptCommandLines = createDockerCommandLines('docker');
 
 /**
  * Creates the `Engine` whose nodes are instances in one project of an Incus cluster. This function only wires the
  * classes of this folder together.
- * Incus has no sidecar containers, so `tools` runs their programs inside the nodes. Labs are described by records,
- * which are Incus profiles. `unsupportedFeatures` holds the unsupported features that the last health check found.
- * @param containers the images of the local container engine. Its calls can fail while that engine is unresponsive
+ * @param containerImages the images of the local container engine. Its calls can fail while that engine is unresponsive
  */
-export function createIncusEngine(remote: IncusRemote, containers: EngineImages): Engine {
+export function createIncusEngine(remote: IncusRemote, containerImages: EngineImages): Engine {
   const api = new IncusApi(remote);
   const targetName = `incus:${remote.name}`;
-  const images = new ClusterImages(api, containers);
+  const images = new ClusterImages(api, containerImages);
   const volumes = new ClusterVolumes(api);
   // `nodes` and `sessions` need each other, so this callback uses `sessions` and `agents`, which are declared below.
   const nodes: ClusterNodes = new ClusterNodes(api, volumes, (id, command) =>
     execInNode({ sessions, agents }, id, command, { timeout: commandTimeoutMs * api.timeoutFactor }),
   );
-  const creator = new IncusNodeCreator(api, images, volumes);
+  const nodeCreator = new IncusNodeCreator(api, images, volumes);
   const files = new IncusNodeFiles(api, images);
   const usage = new ClusterUsage(api);
   const sessions: IncusSessions = new IncusSessions(api, (id) => nodes.inspectNode(id));
   const agents = new NodeAgents(sessions);
   const inspectNode = (id: string) => sessions.inspectNode(id);
   const hostWatch = new HostWatch(api, (host) => sessions.dropHostStreams(host));
-  const listLab = async (lab?: string) => {
+  const listResources = async (lab?: string) => {
     const resources = await listIncusResources(api, targetName, lab);
     for (const node of resources.nodes) sessions.rememberHost(node);
     return resources;
@@ -71,7 +69,7 @@ export function createIncusEngine(remote: IncusRemote, containers: EngineImages)
 
   /** Lists each pair of node and attached network, for the nodes of a lab that run or may be running. */
   const listRunningAttachments = async (lab: string) =>
-    (await listLab(lab)).nodes
+    (await listResources(lab)).nodes
       .filter(({ state }) => state === 'running' || state === 'paused' || state === 'unreachable')
       .flatMap(({ node, attached }) => attached.map(({ network }) => ({ node, network })));
 
@@ -79,15 +77,17 @@ export function createIncusEngine(remote: IncusRemote, containers: EngineImages)
     exec: (id, command, options) => execInNode({ sessions, agents }, id, command, options),
     attach: (id, command, options) => attachToCommand({ sessions, agents }, id, command, options),
   };
-  const tools = new NodeTools(commandAccess, containers);
+  // Incus has no sidecar containers, so their programs run inside the nodes.
+  const tools = new NodeTools(commandAccess, containerImages);
   const links = new ClusterLinks({
     api,
     tools,
     nodes: commandAccess,
-    list: listLab,
+    list: listResources,
     inspectNode: (id) => nodes.inspectNode(id),
   });
 
+  // As found by the last health check.
   let unsupportedFeatures: readonly UnsupportedFeature[] = [];
   return {
     get traits() {
@@ -95,7 +95,7 @@ export function createIncusEngine(remote: IncusRemote, containers: EngineImages)
         kind: 'incus',
         cli: 'incus',
         lines: incusCommandLines,
-        script,
+        script: scriptCommandLines,
         hasSidecars: true,
         unsupportedFeatures,
         timeoutFactor: api.timeoutFactor,
@@ -111,13 +111,14 @@ export function createIncusEngine(remote: IncusRemote, containers: EngineImages)
     networks: {
       create: (spec, signal) => createIncusNetwork(api, spec, signal),
       remove: (name) => removeIncusNetwork(api, name, listRunningAttachments),
+      // Networks are read from the labs' records, which are stored as Incus profiles.
       subnets: async () => listIncusNetworks(await listRecords(api)).map(({ subnet, name }) => ({ subnet, name })),
       list: async () => listIncusNetworks(await listRecords(api)),
     },
     links,
     sidecars: tools,
     nodes: {
-      create: (spec, signal) => creator.create(spec, signal),
+      create: (spec, signal) => nodeCreator.create(spec, signal),
       start: (id, onCommand) =>
         links.wakeNode(id, () => nodes.start(id).then(() => sessions.waitForBoot(id)), onCommand),
       stop: (id, graceSeconds) => nodes.stop(id, graceSeconds),
@@ -148,7 +149,7 @@ export function createIncusEngine(remote: IncusRemote, containers: EngineImages)
     listFolder: (id, path) => files.listFolder(id, path),
     copyFolderFrom: (id, path) => files.readFolder(id, path),
 
-    list: listLab,
+    list: listResources,
     inspectNode,
     events: (onEvent, onEnd, signal) =>
       followIncusEvents({ api, hosts: hostWatch, inspectNode }, onEvent, onEnd, signal),

@@ -9,47 +9,52 @@ import type { CapturedMessage } from './decode/tcp-flow.ts';
 const stuckMicros = 500_000;
 
 /**
- * Returns a message's fate. A capture sees a packet before a cut link drops it, so TCP's behaviour decides first:
- * - Acknowledged without a retransmission: delivered (null), even during a cut.
- * - Neither acknowledged nor retransmitted: `lost` if certainly sent into a cut, otherwise null.
- * - Retransmitted: `lost` if certainly sent into a cut, or possibly so and stuck. Otherwise `resent`.
+ * Returns what became of a message: `lost`, `resent`, or null if it seems to have been delivered. A capture sees a
+ * packet before a cut link drops it, so TCP's behaviour decides first:
+ * - Acknowledged without a retransmission: delivered, even during a cut.
+ * - Neither acknowledged nor retransmitted: lost only if certainly sent into a cut.
+ * - Retransmitted: lost if certainly sent into a cut, or possibly so and stuck. Otherwise resent.
  */
 function classifyDelivery(
   { origin, resentMicros, ackedMicros }: CapturedMessage,
   cuts: Pick<CutHistory, 'covers'>,
 ): MessageRow['fate'] {
   if (resentMicros === null && ackedMicros !== null) return null;
-  const sentIntoCut = cuts.covers(origin);
-  if (resentMicros === null) return sentIntoCut === 'yes' ? 'lost' : null;
+  const wasSentIntoCut = cuts.covers(origin);
+  if (resentMicros === null) return wasSentIntoCut === 'yes' ? 'lost' : null;
   const isStuck = (ackedMicros ?? Infinity) - origin.micros > stuckMicros;
-  const isLost = sentIntoCut === 'yes' || (sentIntoCut === 'maybe' && isStuck);
+  const isLost = wasSentIntoCut === 'yes' || (wasSentIntoCut === 'maybe' && isStuck);
   return isLost ? 'lost' : 'resent';
 }
 
 /**
  * Builds the rows of a sequence diagram from the protocol messages in a packet capture.
  * @param messages the messages of one service, oldest first
- * @param options `folds`: whether consecutive routine messages, such as heartbeats, collapse into one row (a fold).
- *   `count`: the number of rows to return. `from`: the index of the first row to return; by default, the last rows are
- *   returned
  */
 export function buildSequenceDiagram(
   messages: readonly CapturedMessage[],
   cuts: Pick<CutHistory, 'covers'>,
-  options: { readonly folds: boolean; readonly count: number; readonly from?: number | undefined },
+  options: {
+    /** Whether consecutive routine messages, such as heartbeats, collapse into one row (a fold). */
+    readonly folds: boolean;
+    /** The number of rows to return. */
+    readonly count: number;
+    /** The index of the first row to return. By default, the last rows are returned. */
+    readonly from?: number | undefined;
+  },
 ): SequenceDiagram {
   const rows: (MessageRow | FoldRow)[] = [];
   // The latest role, such as leader, that each party (a sender or receiver) has announced.
-  const roles = new Map<string, MessageRow['role']>();
+  const roleByParty = new Map<string, MessageRow['role']>();
   for (const captured of messages) {
     const { micros, from, to, number: packet } = captured.origin;
     const { role, ...message } = captured.message;
-    const knownRole = roles.get(from);
+    const knownRole = roleByParty.get(from);
     // `order` ranks the roles that a node announces over time, so that a late message cannot bring back an old role.
     const isNewRole = role !== undefined && role.text !== knownRole?.text && role.order >= (knownRole?.order ?? 0);
-    roles.set(from, isNewRole ? role : knownRole);
-    // The keys of `roles` become the diagram's parties, so the receiver needs an entry even without a role.
-    roles.set(to, roles.get(to));
+    roleByParty.set(from, isNewRole ? role : knownRole);
+    // The keys of `roleByParty` become the diagram's parties, so the receiver needs an entry even without a role.
+    roleByParty.set(to, roleByParty.get(to));
     const fate = classifyDelivery(captured, cuts);
     const row: MessageRow = {
       type: 'message',
@@ -62,15 +67,15 @@ export function buildSequenceDiagram(
       fate,
       ackedMicros: captured.ackedMicros,
     };
-    const last = rows.at(-1);
-    if (options.folds && last !== undefined && isRoutine(last) && isRoutine(row))
-      rows[rows.length - 1] = foldRows(last, row);
+    const previousRow = rows.at(-1);
+    if (options.folds && previousRow !== undefined && isRoutine(previousRow) && isRoutine(row))
+      rows[rows.length - 1] = foldRows(previousRow, row);
     else rows.push(row);
   }
   const lastPageStart = Math.max(0, rows.length - options.count);
   const firstRowIndex = Math.min(options.from ?? Infinity, lastPageStart);
   return {
-    parties: [...roles.keys()].toSorted(compareNames),
+    parties: [...roleByParty.keys()].toSorted(compareNames),
     rows: rows.slice(firstRowIndex, firstRowIndex + options.count),
     earlier: firstRowIndex,
   };
@@ -80,9 +85,16 @@ function isRoutine(row: MessageRow | FoldRow): boolean {
   return row.type === 'fold' || (row.kind === 'routine' && row.role === undefined && row.fate !== 'lost');
 }
 
-/** Merges a routine message into the previous row. `among` lists the parties of all messages in the fold. */
-function foldRows(last: MessageRow | FoldRow, { from, to, micros: untilMicros }: MessageRow): FoldRow {
-  const { count, among } = last.type === 'fold' ? last : { count: 1, among: [last.from, last.to] };
-  const newParties = [from, to].filter((party) => !among.includes(party));
-  return { type: 'fold', micros: last.micros, untilMicros, count: count + 1, among: [...among, ...newParties] };
+/** Merges a routine message into the previous row. */
+function foldRows(previousRow: MessageRow | FoldRow, { from, to, micros: untilMicros }: MessageRow): FoldRow {
+  const { count, among: parties } =
+    previousRow.type === 'fold' ? previousRow : { count: 1, among: [previousRow.from, previousRow.to] };
+  const newParties = [from, to].filter((party) => !parties.includes(party));
+  return {
+    type: 'fold',
+    micros: previousRow.micros,
+    untilMicros,
+    count: count + 1,
+    among: [...parties, ...newParties],
+  };
 }

@@ -8,8 +8,9 @@ import type { ChallengeRecipe } from './challenge-recipe.ts';
 const minWaitMs = 10_000;
 
 /**
- * Waits for the warning of a challenge's most recently staged trouble, and returns the set-up (the stored troubles and
- * hints) with the hints from that warning added. `setUp.noticeBy` is the deadline.
+ * Waits for the warning of a challenge's most recently staged trouble, and returns `setUp` with the hints from that
+ * warning added.
+ * @param setUp the challenge's stored troubles and hints, with the most recent trouble first
  * @param isStillNeeded returns false once another process has added the hints, or the challenge is gone
  * @returns null if the warning did not appear
  */
@@ -19,20 +20,21 @@ export async function awaitWarningHints(
   setUp: ChallengeSetUp,
   isStillNeeded: () => boolean,
 ): Promise<ChallengeSetUp | null> {
-  const [lastStaged, ...earlier] = setUp.troubles;
+  const [lastStaged, ...earlierStaged] = setUp.troubles;
   const trouble = challengeRecipe.troubles.find(({ name }) => name === lastStaged?.cause.name);
   if (lastStaged === undefined || trouble === undefined) return null;
   const { recipe } = await SimulatedUser.create(lab);
-  const tryDiagnose = () => addHintsFromWarning(lab.view, trouble, lastStaged, recipe.actions);
-  const timeoutMs = Math.max((setUp.noticeBy ?? 0) - Date.now(), minWaitMs * lab.timeoutFactor);
-  await lab.waitUntil(timeoutMs, () => tryDiagnose() !== null || !isStillNeeded());
-  const diagnosed = tryDiagnose();
-  return diagnosed === null ? null : { ...setUp, troubles: [diagnosed, ...earlier] };
+  const tryAddHints = () => addHintsFromWarning(lab.view, trouble, lastStaged, recipe.actions);
+  const warningDeadline = setUp.noticeBy ?? 0;
+  const timeoutMs = Math.max(warningDeadline - Date.now(), minWaitMs * lab.timeoutFactor);
+  await lab.waitUntil(timeoutMs, () => tryAddHints() !== null || !isStillNeeded());
+  const troubleWithHints = tryAddHints();
+  return troubleWithHints === null ? null : { ...setUp, troubles: [troubleWithHints, ...earlierStaged] };
 }
 
 /**
- * Recomputes the repair commands of a challenge for its last hint, since the learner may have changed the lab since the
- * start, e.g. its leader.
+ * Recomputes the repair commands in a challenge's last hint. The learner may have changed the lab since the start, e.g.
+ * its leader.
  */
 export async function refreshRepairHints(
   challengeRecipe: ChallengeRecipe,
@@ -42,9 +44,12 @@ export async function refreshRepairHints(
   const { recipe } = await SimulatedUser.create(lab);
   const troubles = setUp.troubles.map((staged) => {
     const trouble = challengeRecipe.troubles.find(({ name }) => name === staged.cause.name);
-    const warnings = trouble === undefined ? [] : findTroubleWarnings(lab.view, trouble, staged.about);
-    const repair = warnings.length === 0 ? [] : listRepairCommands(lab.view, warnings, staged.mend, recipe.actions);
-    return { ...staged, repair: repair.length === 0 ? staged.cause.repair : repair };
+    const { about: affectedNodes, mend: manualRepair } = staged;
+    const warnings = trouble === undefined ? [] : findTroubleWarnings(lab.view, trouble, affectedNodes);
+    const currentRepair =
+      warnings.length === 0 ? [] : listRepairCommands(lab.view, warnings, manualRepair, recipe.actions);
+    const originalRepair = staged.cause.repair;
+    return { ...staged, repair: currentRepair.length === 0 ? originalRepair : currentRepair };
   });
   return { ...setUp, troubles };
 }

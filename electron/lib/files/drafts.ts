@@ -8,29 +8,33 @@ import { DraftGuard } from './draft-guard.ts';
 const workFolderPrefix = '.quorate-cp-';
 
 interface Draft {
+  /** The path of the temporary file. */
   readonly draft: Buffer;
+  /** The path of the target. */
   readonly path: Buffer;
   readonly isLink: boolean;
 }
 
 /**
  * Writes the user's files atomically, so that each is either complete or untouched, even after a full disk or
- * `kill -9`.
- * A draft is a temporary file with the new content, in a hidden work folder beside its target. The caller gets the path
- * of a draft, writes to it, and calls {@link commit}, which moves all drafts into place. An existing file keeps its
- * mode, its owner and its hard links. If a rename would lose those, the file is overwritten in place. `DraftGuard`, a
- * watchdog process, completes that copy and removes the work folders if this process is killed.
+ * `kill -9`. A draft is a temporary file with the new content, in a hidden work folder beside its target. The caller
+ * gets the path of a draft, writes to it, and calls {@link commit}, which moves all drafts into place.
+ *
+ * An existing file keeps its mode, its owner and its hard links. If a rename would lose those, the draft is copied into
+ * the file instead. If this process is killed, a watchdog process (`DraftGuard`) completes that copy and removes the
+ * work folders.
+ *
  * All methods throw the errors of `node:fs`. `resources/node-programs/receive-files.pl` does the same in a node.
  */
 export class FileDrafts {
   readonly #drafts: Draft[] = [];
   /** The hidden folders with the drafts, by their parent folder. */
   readonly #workFolders = new Map<string, Buffer>();
-  #startedGuard: DraftGuard | null = null;
+  #startedWatchdog: DraftGuard | null = null;
 
   /**
-   * Returns the draft path for a new file or symbolic link. `path` must not exist, except that a link may replace a
-   * file or a link.
+   * Returns the draft path for a new file or symbolic link. `path` must not exist, unless a symbolic link replaces a
+   * file or another symbolic link.
    */
   createForNewFile(path: Buffer, { isLink = false } = {}): Buffer {
     return this.#add(getBytePathFolder(path), path, isLink);
@@ -65,12 +69,11 @@ export class FileDrafts {
   commit(): void {
     for (const { draft, path, isLink } of this.#drafts.toSorted((a, b) => Number(a.isLink) - Number(b.isLink))) {
       const oldStats = fs.lstatSync(path, { throwIfNoEntry: false });
-      // A new symbolic link may replace a file or another link.
-      if (oldStats === undefined || (isLink && (oldStats.isFile() || oldStats.isSymbolicLink())))
-        fs.renameSync(draft, path);
+      const maySymlinkReplace = isLink && oldStats !== undefined && (oldStats.isFile() || oldStats.isSymbolicLink());
+      if (oldStats === undefined || maySymlinkReplace) fs.renameSync(draft, path);
       else if (!oldStats.isFile() || !fs.lstatSync(draft).isFile())
         throw createFsError(path, 'It has appeared during the copy');
-      else if (!renameOver(draft, path, oldStats)) this.#writeInPlace(draft, path);
+      else if (!tryRenameOver(draft, path, oldStats)) this.#writeInPlace(draft, path);
     }
   }
 
@@ -79,12 +82,12 @@ export class FileDrafts {
     try {
       for (const folder of this.#workFolders.values()) removeTree(folder);
     } finally {
-      this.#startedGuard?.dismiss();
+      this.#startedWatchdog?.dismiss();
     }
   }
 
-  get #guard(): DraftGuard {
-    return (this.#startedGuard ??= new DraftGuard());
+  get #watchdog(): DraftGuard {
+    return (this.#startedWatchdog ??= new DraftGuard());
   }
 
   /** Registers a draft for `path`, and returns the draft's path in the work folder below `folder`. */
@@ -99,35 +102,36 @@ export class FileDrafts {
 
   #makeWorkFolder(folder: Buffer): Buffer {
     const workFolder = joinBytePath(folder, `${workFolderPrefix}${process.pid}-${randomBytes(4).toString('hex')}`);
-    this.#guard.removeOnExit(workFolder);
+    this.#watchdog.removeOnExit(workFolder);
     fs.mkdirSync(workFolder, 0o700);
-    removeAbandoned(folder);
+    removeAbandonedWorkFolders(folder);
     return workFolder;
   }
 
   /** Copies a draft's content into the existing file, and deletes the draft. */
   #writeInPlace(draft: Buffer, path: Buffer): void {
     fs.chmodSync(draft, 0o600);
-    withFile(draft, fs.constants.O_RDONLY, (from) =>
-      withFile(path, fs.constants.O_WRONLY, (to) => {
-        const [{ size }, oldStats] = [fs.fstatSync(from), fs.fstatSync(to)];
+    withFile(draft, fs.constants.O_RDONLY, (sourceFd) =>
+      withFile(path, fs.constants.O_WRONLY, (targetFd) => {
+        const { size: newSize } = fs.fstatSync(sourceFd);
+        const oldStats = fs.fstatSync(targetFd);
         // Node.js cannot preallocate space, but on a full disk the copy must fail before any old content is
         // overwritten. So check that there is enough space to fill the holes of a sparse file, and write the part
         // beyond the old end first.
-        const { bavail, bsize } = fs.statfsSync(path);
+        const { bavail: freeBlocks, bsize: blockSize } = fs.statfsSync(path);
         const allocatedBytes = oldStats.blocks * 512;
         const isSparse = allocatedBytes < oldStats.size;
-        if (isSparse && bavail * bsize < size - allocatedBytes)
+        if (isSparse && freeBlocks * blockSize < newSize - allocatedBytes)
           throw createFsError(path, 'No space left on device', 'ENOSPC');
-        this.#guard.withCopyOnExit(draft, path, () => {
+        this.#watchdog.withCopyOnExit(draft, path, () => {
           try {
-            copyRange(from, to, oldStats.size, size);
+            copyRange(sourceFd, targetFd, oldStats.size, newSize);
           } catch (error) {
-            fs.ftruncateSync(to, oldStats.size);
+            fs.ftruncateSync(targetFd, oldStats.size);
             throw error;
           }
-          copyRange(from, to, 0, Math.min(oldStats.size, size));
-          fs.ftruncateSync(to, size);
+          copyRange(sourceFd, targetFd, 0, Math.min(oldStats.size, newSize));
+          fs.ftruncateSync(targetFd, newSize);
         });
       }),
     );
@@ -184,7 +188,7 @@ export function writeFully(fd: number, bytes: Uint8Array, position: number): voi
  * overwritten in place instead: it has hard links, its owner cannot be set, its folder is not writable, or it is a
  * mount point.
  */
-function renameOver(draft: Buffer, path: Buffer, oldStats: fs.Stats): boolean {
+function tryRenameOver(draft: Buffer, path: Buffer, oldStats: fs.Stats): boolean {
   if (oldStats.nlink > 1) return false;
   try {
     const draftStats = fs.statSync(draft);
@@ -209,12 +213,12 @@ function withFile(path: Buffer, flags: number, use: (fd: number) => void): void 
 }
 
 /** Copies the bytes from offset `start` to `end` between two file descriptors, in chunks of at most 1 MiB. */
-function copyRange(from: number, to: number, start: number, end: number): void {
+function copyRange(sourceFd: number, targetFd: number, start: number, end: number): void {
   const buffer = Buffer.allocUnsafe(Math.max(0, Math.min(end - start, 2 ** 20)));
   for (let offset = start; offset < end;) {
-    const length = fs.readSync(from, buffer, 0, Math.min(buffer.length, end - offset), offset);
+    const length = fs.readSync(sourceFd, buffer, 0, Math.min(buffer.length, end - offset), offset);
     if (length === 0) throw new Error('A draft was changed by another program.');
-    writeFully(to, buffer.subarray(0, length), offset);
+    writeFully(targetFd, buffer.subarray(0, length), offset);
     offset += length;
   }
 }
@@ -225,7 +229,7 @@ const removeTree = (path: Buffer) => fs.rmSync(path, { recursive: true, force: t
  * Removes the work folders that dead processes have left in `folder`. `DraftGuard` cannot remove them on Windows, or
  * after a power failure.
  */
-function removeAbandoned(folder: Buffer): void {
+function removeAbandonedWorkFolders(folder: Buffer): void {
   try {
     for (const name of fs.readdirSync(folder)) {
       const ownerPid = name.startsWith(workFolderPrefix)

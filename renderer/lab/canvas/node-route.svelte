@@ -11,15 +11,16 @@
     route: CardRoute;
   }
   let { route }: Props = $props();
+  const { short: databaseName, to: targetText } = $derived(route);
 </script>
 
-<!-- The accessible name of the card also has this information. -->
+<!-- The card's accessible name repeats this information for screen readers. -->
 <NodeField
   of="route"
   tone={route.tone}
-  name={route.short}
-  word={route.to}
-  title={labWords.node.route(route.short, route.to)}
+  name={databaseName}
+  word={targetText}
+  title={labWords.node.route(databaseName, targetText)}
 >
   {#snippet icon()}
     {#if route.tone === 'warn'}<Mark kind="warn" size={14} />{:else}<Icon icon={ArrowRight} size={14} />{/if}

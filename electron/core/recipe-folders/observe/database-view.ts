@@ -18,10 +18,7 @@ import type { StatusLine } from './status-line.ts';
 import { listReplicatingBackups } from '../../../../shared/verdict/activity.ts';
 import { getRolePhrases } from '../../../../shared/verdict/role-phrases.ts';
 
-/**
- * What is known about one database on one node: the last output of its status script (`report`), and the state of its
- * service. `answers` is true if the last poll succeeded, and `asking` if the initial poll is still pending.
- */
+/** The result of polling one database on one node: the last status line (`report`), and the state of the service. */
 export interface NodeStatusReport extends NodePollResult<StatusLine> {
   readonly address: string;
   readonly failure: StatusFailure | null;
@@ -43,51 +40,53 @@ export interface NodeStatusReport extends NodePollResult<StatusLine> {
  * `primary` (one server accepts writes, and standbys replicate from it). Each node first becomes a replica. Then the
  * facts about the whole database are added: the quorum size, an outage, and the numbers of standbys that writes and
  * failovers need.
- *
- * `database.promotedBy` describes the failover manager, if there is one: `needs` names the databases whose quorum it
- * needs in order to promote, and `choosesNewest` means that it only promotes a standby that is in sync.
- * `database.withoutQuorum` is set if clients can still write without a quorum, although no failover takes place.
  */
 export function buildFolderDatabaseView(
   file: Pick<RecipeFile, 'databases' | 'founders'>,
   database: FileDatabase,
-  nodeReports: readonly NodeStatusReport[],
+  polledResults: readonly NodeStatusReport[],
 ): DatabaseView {
-  const { promotedBy, withoutQuorum } = database;
-  const reports = database.kind === 'majority' ? treatJoiningAsCandidates(nodeReports) : nodeReports;
+  const { promotedBy: failoverManager, withoutQuorum: behaviourWithoutQuorum } = database;
+  const databasesNeededToPromote = [failoverManager?.needs ?? []].flat();
+  const nodeResults = database.kind === 'majority' ? treatJoiningAsCandidates(polledResults) : polledResults;
   // A foreign replica is one that belongs to another cluster.
   const view = markForeignReplicas({
     ...toDatabaseInfo(database, file),
     electionTimer: null,
-    ...(withoutQuorum === null ? {} : { withoutQuorum }),
-    ...(promotedBy === null ? {} : { promotedBy: promotedBy.title, promotionNeeds: [promotedBy.needs ?? []].flat() }),
-    ...(promotedBy?.choosesNewest === true ? { promotesInSync: true } : {}),
-    replicas: reports.map((report) => buildReplica(database, report, reports)),
+    ...(behaviourWithoutQuorum === null ? {} : { withoutQuorum: behaviourWithoutQuorum }),
+    ...(failoverManager === null
+      ? {}
+      : { promotedBy: failoverManager.title, promotionNeeds: databasesNeededToPromote }),
+    ...(failoverManager?.choosesNewest === true ? { promotesInSync: true } : {}),
+    replicas: nodeResults.map((result) => buildReplica(database, result, nodeResults)),
   });
-  const statuses = reports.flatMap(({ name, answers, report }) =>
+  const statuses = nodeResults.flatMap(({ name, answers, report }) =>
     answers && report !== null ? [{ ...report, name }] : [],
   );
-  const quorumSize = computeQuorumSize(
-    statuses.flatMap((one) => one.needed ?? []),
-    view,
-  );
-  const withQuorumSize = quorumSize === 0 || database.kind !== 'majority' ? view : { ...view, needed: quorumSize };
-  const { leader, voting } = getTally(withQuorumSize);
+  const reportedQuorumSizes = statuses.flatMap((status) => status.needed ?? []);
+  const quorumSize = computeQuorumSize(reportedQuorumSizes, view);
+  const viewWithQuorumSize = quorumSize === 0 || database.kind !== 'majority' ? view : { ...view, needed: quorumSize };
+  const { leader, voting } = getTally(viewWithQuorumSize);
   // The servers that accept writes. The database has an outage only if all of them report one.
-  const writers = statuses.filter(({ name }) => (database.leaderless ? voting.includes(name) : name === leader));
-  const outage = writers.every((one) => one.outage !== undefined) ? writers[0]?.outage : undefined;
-  const followersNeeded = database.kind === 'primary' ? (writers[0]?.needsFollowers ?? 0) : 0;
+  const writableServers = statuses.filter(({ name }) =>
+    database.leaderless ? voting.includes(name) : name === leader,
+  );
+  const outage = writableServers.every((status) => status.outage !== undefined)
+    ? writableServers[0]?.outage
+    : undefined;
+  const followersNeeded = database.kind === 'primary' ? (writableServers[0]?.needsFollowers ?? 0) : 0;
   // How many promotable standbys the failover manager requires before it fails over.
-  const successorsNeeded = promotedBy === null ? 1 : Math.max(1, ...statuses.map((one) => one.needsCandidates ?? 1));
+  const successorsNeeded =
+    failoverManager === null ? 1 : Math.max(1, ...statuses.map((status) => status.needsCandidates ?? 1));
   const completeView = {
-    ...withQuorumSize,
+    ...viewWithQuorumSize,
     ...(successorsNeeded === 1 ? {} : { successorsNeeded }),
     // Report an outage once for the database, not per replica. Otherwise the headline would repeat the reason for each
     // node.
     ...(outage === undefined ? {} : { outage: { why: outage }, replicas: view.replicas.map(withoutRefusal) }),
     ...(followersNeeded === 0 ? {} : { needsFollowers: { count: followersNeeded } }),
   };
-  return database.kind === 'primary' ? markStricterStandbys(completeView, reports) : completeView;
+  return database.kind === 'primary' ? markStandbysNeedingMoreFollowers(completeView, nodeResults) : completeView;
 }
 
 /**
@@ -109,12 +108,13 @@ function computeQuorumSize(reportedSizes: readonly number[], view: DatabaseView)
  * Marks each standby that would refuse writes after a promotion. Such a standby is configured to need more followers
  * than it would have, and more than the current primary needs.
  */
-function markStricterStandbys(view: DatabaseView, reports: readonly NodeStatusReport[]): DatabaseView {
+function markStandbysNeedingMoreFollowers(view: DatabaseView, nodeResults: readonly NodeStatusReport[]): DatabaseView {
   const followersAfterPromotion = listReplicatingBackups(view).length - 1;
   const replicas = view.replicas.map((replica) => {
     const { node, kind } = replica;
-    const followersNeeded = reports.find(({ name }) => name === node)?.report?.needsFollowers ?? 0;
-    if (kind !== 'standby' || followersNeeded <= Math.max(followersAfterPromotion, view.needsFollowers?.count ?? 0))
+    const followersNeeded = nodeResults.find(({ name }) => name === node)?.report?.needsFollowers ?? 0;
+    const followersNeededByPrimary = view.needsFollowers?.count ?? 0;
+    if (kind !== 'standby' || followersNeeded <= Math.max(followersAfterPromotion, followersNeededByPrimary))
       return replica;
     return {
       refusesClients: `${node} would refuse writes without ${getRolePhrases(view).backups(followersNeeded)}`,
@@ -128,15 +128,15 @@ function markStricterStandbys(view: DatabaseView, reports: readonly NodeStatusRe
  * If no member is a leader or follower, treats established members that report `joining` as candidates. There is no
  * group for them to join, so they are really voters that have lost their quorum.
  */
-function treatJoiningAsCandidates(reports: readonly NodeStatusReport[]): readonly NodeStatusReport[] {
-  const mayHaveGroup = reports.some(
+function treatJoiningAsCandidates(nodeResults: readonly NodeStatusReport[]): readonly NodeStatusReport[] {
+  const mayHaveGroup = nodeResults.some(
     ({ asking, answers, report }) => asking || (answers && ['leader', 'follower'].includes(report?.role ?? '')),
   );
-  if (mayHaveGroup) return reports;
-  return reports.map((one) =>
-    one.isMarked === true && one.report?.role === 'joining'
-      ? { ...one, report: { ...one.report, role: 'candidate', word: one.report.word ?? 'joining' } }
-      : one,
+  if (mayHaveGroup) return nodeResults;
+  return nodeResults.map((result) =>
+    result.isMarked === true && result.report?.role === 'joining'
+      ? { ...result, report: { ...result.report, role: 'candidate', word: result.report.word ?? 'joining' } }
+      : result,
   );
 }
 
@@ -155,31 +155,31 @@ function withoutRefusal(replica: Replica): Replica {
 /**
  * Builds one node's replica. The server is either absent (stopped, crashing or unresponsive), not set up (role `none`),
  * or working.
- * @param reports those of all nodes, to resolve the ids and addresses in this node's status line
+ * @param nodeResults those of all nodes, to resolve the ids and addresses in this node's status line
  */
 function buildReplica(
   database: FileDatabase,
-  nodeReport: NodeStatusReport,
-  reports: readonly NodeStatusReport[],
+  nodeResult: NodeStatusReport,
+  nodeResults: readonly NodeStatusReport[],
 ): Replica {
-  const { name: node, report: status } = nodeReport;
+  const { name: node, report: status } = nodeResult;
   const base = {
-    ...toObserved('status script', nodeReport),
+    ...toObserved('status script', nodeResult),
     node,
-    address: database.ports === null ? nodeReport.address : `${nodeReport.address}:${database.ports.peers}`,
-    ...(nodeReport.detached.length > 0 ? { cut: true as const } : {}),
+    address: database.ports === null ? nodeResult.address : `${nodeResult.address}:${database.ports.peers}`,
+    ...(nodeResult.detached.length > 0 ? { cut: true as const } : {}),
   };
-  if (!nodeReport.answers || status === null || status.role === 'stopped' || nodeReport.isCrashing)
-    return createReplica({ ...base, ...describeAbsentReplica(database, nodeReport, reports), answers: false });
+  if (!nodeResult.answers || status === null || status.role === 'stopped' || nodeResult.isCrashing)
+    return createReplica({ ...base, ...describeAbsentReplica(database, nodeResult, nodeResults), answers: false });
   if (status.role === 'none') return createReplica({ ...base, kind: 'none', votes: false });
-  const { role, word, outage, facts } = status;
+  const { role, word: productRoleName, outage, facts } = status;
   const roleName = role === 'leader' || role === 'follower' ? database.words[role] : role;
   return createReplica({
     ...base,
-    // `word` is the product's own name for the role, and normally replaces the generic name. Product-independent code
-    // recognises a candidate by the role `candidate`, so for a candidate, `word` goes into `status` instead.
-    role: role === 'candidate' ? role : (word ?? roleName),
-    status: role === 'candidate' ? (word ?? null) : null,
+    // The product's own name for the role normally replaces the generic name. But product-independent code recognises a
+    // candidate by the role `candidate`, so a candidate has the product's name in `status` instead.
+    role: role === 'candidate' ? role : (productRoleName ?? roleName),
+    status: role === 'candidate' ? (productRoleName ?? null) : null,
     leads: role === 'leader' && !database.leaderless,
     term: status.term ?? null,
     index: status.index ?? null,
@@ -190,8 +190,8 @@ function buildReplica(
       ? {}
       : { facts: Object.entries(facts).map(([label, value]) => ({ label, value: String(value) })) }),
     ...(database.kind === 'majority'
-      ? describeVoter(database, node, status, reports)
-      : describePrimaryOrStandby(node, status, reports)),
+      ? describeMajorityMember(database, node, status, nodeResults)
+      : describePrimaryOrStandby(node, status, nodeResults)),
   });
 }
 
@@ -201,17 +201,17 @@ function buildReplica(
  */
 function describeAbsentReplica(
   database: FileDatabase,
-  nodeReport: NodeStatusReport,
-  reports: readonly NodeStatusReport[],
+  nodeResult: NodeStatusReport,
+  nodeResults: readonly NodeStatusReport[],
 ): Pick<Replica, 'kind'> & Partial<Replica> {
-  const { state, report: lastStatus, failure, logQuote } = nodeReport;
+  const { state, report: lastStatus, failure, logQuote } = nodeResult;
   // `buildReplica` calls this function for a responding script only if the server is stopped or keeps crashing.
-  const isStopped = nodeReport.answers || nodeReport.isCrashing;
+  const isStopped = nodeResult.answers || nodeResult.isCrashing;
   const kind = getAbsentKind(state, isStopped);
   // If a connected follower names this node as its leader, the node still leads, even if its own status is unknown.
-  const isFollowed = reports.some(
+  const isFollowed = nodeResults.some(
     ({ answers, report }) =>
-      answers && report?.connected === true && findLeaderNode(report, reports) === nodeReport.name,
+      answers && report?.connected === true && findLeaderNode(report, nodeResults) === nodeResult.name,
   );
   // Null if the last role is not known.
   const wasLeader = lastStatus === null || lastStatus.role === 'stopped' ? null : lastStatus.role === 'leader';
@@ -219,14 +219,14 @@ function describeAbsentReplica(
   const logSuffix = logQuote === null ? '' : `. Its log: ${sanitiseScriptText(logQuote.text)}`;
   const errorSuffix = failure === null || failure.error === '' ? '' : `: ${failure.error}`;
   const failureStatus = failure === null ? null : `the status script ${failure.problem}${errorSuffix}${logSuffix}`;
-  const stoppedStatus = `${nodeReport.isCrashing ? 'keeps crashing' : 'stopped'}${logSuffix}`;
+  const stoppedStatus = `${nodeResult.isCrashing ? 'keeps crashing' : 'stopped'}${logSuffix}`;
   return {
     kind,
     status: isStopped ? stoppedStatus : failureStatus,
     ...(failure?.isRefusal === true && !isStopped ? { refusesStatus: true } : {}),
     ...(failure?.isInvalid === true && !isStopped ? { hasInvalidStatus: true } : {}),
     // A stopped server that awaits manual recovery can still report its log position from its files.
-    ...(nodeReport.answers && lastStatus?.role === 'stopped' && database.kind === 'majority'
+    ...(nodeResult.answers && lastStatus?.role === 'stopped' && database.kind === 'majority'
       ? { index: lastStatus.index ?? null }
       : {}),
     serverId: lastStatus?.id ?? null,
@@ -236,35 +236,38 @@ function describeAbsentReplica(
   };
 }
 
-/** Returns the replica fields of a responding server in a `majority` database. */
-function describeVoter(
+/**
+ * Returns the replica fields of a responding server in a `majority` database. `members` in its status line is its own
+ * list of the cluster's members.
+ */
+function describeMajorityMember(
   { leaderless }: FileDatabase,
   node: string,
   status: StatusLine,
-  reports: readonly NodeStatusReport[],
+  nodeResults: readonly NodeStatusReport[],
 ) {
-  const { role, members = [] } = status;
-  // A learner replicates, but has no vote. `members` is this server's own list of the cluster's members.
+  const { role, members = [], passedOver: reasonNotElected } = status;
+  // A learner replicates, but has no vote.
   const votes = role !== 'joining' && role !== 'learner';
   const servers = members.map((member): KnownServer => {
     const { address = '' } = member;
-    const memberNode = findNodeByAddress(address, reports) ?? findNodeById(member.id, reports);
-    const id = member.id ?? reports.find(({ name }) => name === memberNode)?.report?.id ?? memberNode ?? address;
+    const memberNode = findNodeByAddress(address, nodeResults) ?? findNodeById(member.id, nodeResults);
+    const id = member.id ?? nodeResults.find(({ name }) => name === memberNode)?.report?.id ?? memberNode ?? address;
     return { id, address, node: memberNode, role: member.votes === false ? 'learner' : 'voter' };
   });
   let kind: ReplicaKind = 'voter';
   if (!votes) kind = 'joining';
   else if (role === 'candidate') kind = 'candidate';
   else if (role === 'leader' && !leaderless) kind = 'leader';
-  const leader = role === 'leader' ? node : findLeaderNode(status, reports);
+  const leader = role === 'leader' ? node : findLeaderNode(status, nodeResults);
   return {
     kind,
     votes,
     connected: role !== 'candidate' && role !== 'joining',
     leader: leaderless ? null : leader,
-    ...(status.passedOver === undefined || leaderless
+    ...(reasonNotElected === undefined || leaderless
       ? {}
-      : { passedOver: `${node} is not elected: ${status.passedOver}` }),
+      : { passedOver: `${node} is not elected: ${reasonNotElected}` }),
     // A server outside a leaderless group may list only itself, so ignore its member list.
     servers: leaderless && role === 'candidate' ? [] : servers,
     // `peers` are the ids of the members that this server reaches, if its status line reports that.
@@ -278,14 +281,13 @@ function describeVoter(
 function describePrimaryOrStandby(
   node: string,
   status: StatusLine,
-  reports: readonly NodeStatusReport[],
+  nodeResults: readonly NodeStatusReport[],
 ): Pick<Replica, 'kind'> & Partial<Replica> {
   const { role, connected = null } = status;
   if (role === 'leader') return { kind: 'active', leader: node };
   if (role === 'joining' || role === 'candidate') return { kind: role, connected: false };
-  const leader = findLeaderNode(status, reports);
-  // The reason why a failover would not promote this standby, if there is one.
-  const passedOver = status.passedOver ?? (role === 'learner' ? 'it is a learner' : undefined);
+  const leader = findLeaderNode(status, nodeResults);
+  const reasonNotPromoted = status.passedOver ?? (role === 'learner' ? 'it is a learner' : undefined);
   const followsUnknownNode = status.leader !== undefined && leader === null;
   return {
     kind: 'standby',
@@ -298,30 +300,30 @@ function describePrimaryOrStandby(
       behind: null,
       exclude: [],
     },
-    ...(passedOver === undefined ? {} : { passedOver: `${node} is not promoted: ${passedOver}` }),
+    ...(reasonNotPromoted === undefined ? {} : { passedOver: `${node} is not promoted: ${reasonNotPromoted}` }),
   };
 }
 
 /** Finds the node that last reported this server id as its own. */
-const findNodeById = (id: string | undefined, reports: readonly NodeStatusReport[]): string | null =>
-  reports.find(({ report }) => id !== undefined && report?.id === id)?.name ?? null;
+const findNodeById = (id: string | undefined, nodeResults: readonly NodeStatusReport[]): string | null =>
+  nodeResults.find(({ report }) => id !== undefined && report?.id === id)?.name ?? null;
 
 /** Finds the node that a status names as its leader, by server id or by address. */
-function findLeaderNode({ leader, members = [] }: StatusLine, reports: readonly NodeStatusReport[]): string | null {
+function findLeaderNode({ leader, members = [] }: StatusLine, nodeResults: readonly NodeStatusReport[]): string | null {
   if (leader === undefined) return null;
   const listedLeader = members.find(({ id }) => id === leader);
-  return findNodeById(leader, reports) ?? findNodeByAddress(listedLeader?.address ?? leader, reports);
+  return findNodeById(leader, nodeResults) ?? findNodeByAddress(listedLeader?.address ?? leader, nodeResults);
 }
 
 /**
  * Finds the node in an address such as `172.28.31.12`, `http://172.28.31.12:2380` or `node-2:7000`. This works even if
  * the node's container is gone, because the last byte of an address is 10 + the number of the node.
  */
-function findNodeByAddress(address: string, reports: readonly NodeStatusReport[]): string | null {
+function findNodeByAddress(address: string, nodeResults: readonly NodeStatusReport[]): string | null {
   // Matches an IPv4 address, split into its first three bytes and its last byte, or else a node name.
   const [, subnet, lastByte, name] = /(?<![\w.])(?:(\d+\.\d+\.\d+)\.(\d+)(?![\d.])|(node-\d+)\b)/.exec(address) ?? [];
   if (name !== undefined) return name;
   const nodeNumber = Number(lastByte) - 10;
-  const isInLabSubnet = reports.some((one) => one.address.startsWith(`${subnet}.`));
+  const isInLabSubnet = nodeResults.some((result) => result.address.startsWith(`${subnet}.`));
   return isInLabSubnet && nodeNumber >= nodeLimits.min && nodeNumber <= nodeLimits.max ? `node-${nodeNumber}` : null;
 }

@@ -29,19 +29,24 @@ const saveTimeoutMs = 900_000;
  * Plans the run that takes a snapshot. It pauses all nodes of the lab, so that they are saved at the same moment.
  * @throws LabError 'input/invalid' if the lab is only partly deployed | 'engine/refused' if the nodes cannot be paused
  */
-export async function planTakeSnapshot(deps: RunsDeps, lab: string, name: string, force: boolean): Promise<RunPlan> {
+export async function planTakeSnapshot(
+  deps: RunsDeps,
+  labName: string,
+  name: string,
+  force: boolean,
+): Promise<RunPlan> {
   const planSteps = async () => {
     // Observe the lab briefly first, since the state of an OVN chassis is known only a moment after observation starts.
-    await deps.labs.inspect(lab, { timeout: 1500, warnings: true });
-    const labState = await readLab(deps, lab);
+    await deps.labs.inspect(labName, { timeout: 1500, warnings: true });
+    const labState = await readLab(deps, labName);
     const step = takeSnapshotStep(deps, labState, name);
     if (!force) await refuseUnpersistedWrites(deps, labState, name);
     return [step];
   };
   return {
     kind: 'take-snapshot',
-    lab,
-    title: takeSnapshotTitle(lab, name),
+    lab: labName,
+    title: takeSnapshotTitle(labName, name),
     snapshot: name,
     steps: await planSteps(),
     replan: planSteps,
@@ -73,23 +78,23 @@ async function refuseUnpersistedWrites({ engine }: RunsDeps, lab: LabWithRecipe,
  * Checks that a snapshot of the lab can be taken.
  * @throws LabError 'input/invalid' if the lab is only partly deployed | 'engine/refused' if its nodes cannot be paused
  */
-export function refuseUnsaveable(engine: Pick<Engine, 'traits'>, lab: string, nodes: readonly FoundNode[]): void {
+export function refuseUnsaveable(engine: Pick<Engine, 'traits'>, labName: string, nodes: readonly FoundNode[]): void {
   const unstartedNames = nodes.filter(({ state }) => state === 'created').map(({ node }) => node);
   if (nodes.length === 0 || unstartedNames.length > 0) {
     const why = nodes.length === 0 ? 'it has no nodes' : `${unstartedNames.join(', ')} never started`;
-    throw new LabError('input/invalid', `${lab} is only partly deployed: ${why}.`, {
+    throw new LabError('input/invalid', `${labName} is only partly deployed: ${why}.`, {
       field: 'lab',
-      fix: `Finish it first: \`quorate finish ${lab}\``,
+      fix: `Finish it first: \`quorate finish ${labName}\``,
     });
   }
   if (nodes.some(({ state }) => state === 'running')) assertEngineSupports(engine, ['pause']);
 }
 
 /**
- * The step that takes a snapshot: it stores the snapshot's record, pauses the running nodes, saves all nodes, and
- * resumes them. A marker (`markOperation`) shows meanwhile that the snapshot is unfinished.
+ * Builds the step that takes a snapshot: it stores the snapshot's record, pauses the running nodes, saves all nodes,
+ * and resumes them. Meanwhile, a marker shows that the snapshot is unfinished.
  * @param proof set if a proof takes the snapshot; identifies the proof's process
- * @throws LabError as {@link refuseUnsaveable}
+ * @throws LabError as {@link assertCanTakeSnapshot}
  */
 export function takeSnapshotStep(
   { engine }: RunsDeps,
@@ -135,21 +140,23 @@ export function takeSnapshotStep(
 export function listSnapshotCommands(
   { found, request, image }: LabWithRecipe,
   name: string,
-  lines: EngineCommandLines,
+  commandLines: EngineCommandLines,
 ): readonly string[] {
   const snapshot = { lab: request.name, name };
   const { nodes } = found;
   const runningNames = nodes.filter(({ state }) => state === 'running').map((node) => node.name);
-  const linesForRunning = (verb: 'pause' | 'resume') =>
-    runningNames.length === 0 ? [] : fillNodeCommandTemplates(lines.actions, verb, runningNames.join(' '));
+  const listCommandsForRunningNodes = (verb: 'pause' | 'resume') =>
+    runningNames.length === 0 ? [] : fillNodeCommandTemplates(commandLines.actions, verb, runningNames.join(' '));
   return [
-    lines.record('create', getRecordVolumeName(snapshot)),
-    ...linesForRunning('pause'),
+    commandLines.record('create', getRecordVolumeName(snapshot)),
+    ...listCommandsForRunningNodes('pause'),
     ...nodes.flatMap((node) => [
-      ...listVolumes(node).map((volume) => lines.copyVolume(volume, getSavedVolumeName(volume, snapshot), image)),
-      lines.saveDisk(node, snapshot),
+      ...listVolumes(node).map((volume) =>
+        commandLines.copyVolume(volume, getSavedVolumeName(volume, snapshot), image),
+      ),
+      commandLines.saveDisk(node, snapshot),
     ]),
-    ...linesForRunning('resume'),
+    ...listCommandsForRunningNodes('resume'),
   ];
 }
 
@@ -159,14 +166,14 @@ const listVolumes = ({ labels }: FoundNode): readonly string[] =>
 
 /**
  * Builds the record that is stored with a snapshot of all nodes. The record has everything that a restore needs apart
- * from the disks: the specifications of the nodes and networks, the faults, and what was working (`settled`).
+ * from the disks: the specifications of the nodes and networks, the faults, and what was working.
  */
 export function buildSnapshotRecord({ recipe, ...lab }: LabWithRecipe, takenAt: number): SnapshotRecord {
   const { request, found, view } = lab;
   // Pretend that no node was ever started. The deploy plan then creates all nodes, and so yields the specifications of
   // the nodes, networks and volumes.
-  const unstarted = found.nodes.map((node) => ({ ...node, state: 'created' as const }));
-  const plan = recipe.deploy({ ...lab, image: '', found: { ...found, nodes: unstarted }, view: null });
+  const unstartedNodes = found.nodes.map((node) => ({ ...node, state: 'created' as const }));
+  const plan = recipe.deploy({ ...lab, image: '', found: { ...found, nodes: unstartedNodes }, view: null });
   // Preserve the owner label: a recipe folder needs no approval in the user's own labs, even after they were destroyed.
   const owner = readLabOwner(found).owner?.name;
   const withOwner = (network: NetworkSpec) =>
@@ -192,8 +199,15 @@ export function buildSnapshotRecord({ recipe, ...lab }: LabWithRecipe, takenAt: 
     };
   });
   // Without a view, nothing is known to work: no database with a leader, no responding server and no member.
-  const settled = view === null ? { leading: [], answering: {}, members: {} } : captureSettledState(view);
-  // Timed link faults (those with `until`) are not saved.
-  const links = listFoundLinks(found).filter(({ until }) => until === undefined);
-  return { version: 1, takenAt, request, networks, nodes, settled, ...(links.length === 0 ? {} : { links }) };
+  const workingParts = view === null ? { leading: [], answering: {}, members: {} } : captureSettledState(view);
+  const permanentLinkFaults = listFoundLinks(found).filter(({ until }) => until === undefined);
+  return {
+    version: 1,
+    takenAt,
+    request,
+    networks,
+    nodes,
+    settled: workingParts,
+    ...(permanentLinkFaults.length === 0 ? {} : { links: permanentLinkFaults }),
+  };
 }

@@ -3,22 +3,24 @@ import type { Millis } from '../../../../shared/model/observed.ts';
 import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
 import type { PingEndpoints } from '../../../core/recipes/workloads.ts';
 
-/**
- * Whether the data path (the traffic between two workloads) worked before the fault and is now interrupted: one of the
- * last three pings got no reply. Each tick is one ping, and its `ms` counts from the fault.
- */
-export const isDataPathInterrupted = (path: PathView | null): boolean =>
-  path !== null &&
-  path.ticks.some(({ ms, ok }) => ms < 0 && ok === true) &&
-  path.ticks.slice(-3).some(({ ok }) => ok !== true);
+/** Whether the data path (the traffic between two workloads) worked before the fault and is now interrupted. */
+export const isDataPathInterrupted = (path: PathView | null): boolean => {
+  if (path === null) return false;
+  const { ticks: pings } = path;
+  const workedBeforeFault = pings.some(({ ms: msSinceFault, ok }) => msSinceFault < 0 && ok === true);
+  return workedBeforeFault && pings.slice(-3).some(({ ok }) => ok !== true);
+};
 
-/** Returns the longest time after the fault between two replies with a lost ping in between, in milliseconds. */
-function findLongestPingGap(ticks: readonly DrillSample[]): Pick<PathView, 'gap'> {
-  const replies = ticks.flatMap(({ ms, ok }, index) => (ok === true ? [{ ms, index }] : []));
-  const gaps = replies.flatMap(({ ms, index }, position) => {
-    const previous = replies[position - 1];
+/**
+ * Returns the longest outage that ended after the fault: the milliseconds between two replies with a lost ping in
+ * between. Returns no `gap` if there was none.
+ */
+function findLongestPingGap(pings: readonly DrillSample[]): Pick<PathView, 'gap'> {
+  const replies = pings.flatMap(({ ms, ok }, pingIndex) => (ok === true ? [{ ms, pingIndex }] : []));
+  const gaps = replies.flatMap(({ ms, pingIndex }, replyIndex) => {
+    const previous = replies[replyIndex - 1];
     if (previous === undefined) return [];
-    const hasLostPingBetween = index - previous.index > 1;
+    const hasLostPingBetween = pingIndex - previous.pingIndex > 1;
     return ms > 0 && hasLostPingBetween ? [ms - previous.ms] : [];
   });
   return gaps.length === 0 ? {} : { gap: Math.max(...gaps) };
@@ -46,32 +48,32 @@ export class DataPathMonitor {
     private readonly onChange: () => void,
   ) {
     const socket = sockets.open(`ping:${endpoints.from.port}:${endpoints.to.address}`);
-    socket.onText((text) => this.#read(text));
+    socket.onText((text) => this.#recordPings(text));
     this.#close = () => socket.close();
   }
 
   /**
-   * Returns the pings relative to the fault, or null if there are none yet.
-   * @param at the time of the fault; null before it
+   * Returns the pings with their times relative to the fault, or null if there are none yet.
+   * @param faultAt null before the fault, in which case the times are relative to now
    */
-  view(at: Millis | null): PathView | null {
+  view(faultAt: Millis | null): PathView | null {
     const { from, to } = this.endpoints;
     if (this.#pings.size === 0) return null;
-    const faultAt = at ?? this.now();
-    const ticks = [...this.#pings.values()].map(({ at: sent, ok }): DrillSample => ({
-      ms: sent - faultAt,
+    const originAt = faultAt ?? this.now();
+    const pings = [...this.#pings.values()].map(({ at: sentAt, ok }): DrillSample => ({
+      ms: sentAt - originAt,
       took: 0,
       ok,
     }));
-    const ticksSinceFault = at === null ? [] : ticks.filter(({ ms }) => ms >= 0);
-    const answered = ticksSinceFault.filter(({ ok }) => ok === true).length;
+    const pingsSinceFault = faultAt === null ? [] : pings.filter(({ ms }) => ms >= 0);
+    const replyCount = pingsSinceFault.filter(({ ok }) => ok === true).length;
     return {
       from: from.port,
       to: to.port,
-      sent: ticksSinceFault.length,
-      answered,
-      ...(at === null ? {} : findLongestPingGap(ticks)),
-      ticks,
+      sent: pingsSinceFault.length,
+      answered: replyCount,
+      ...(faultAt === null ? {} : findLongestPingGap(pings)),
+      ticks: pings,
     };
   }
 
@@ -80,17 +82,18 @@ export class DataPathMonitor {
   }
 
   /**
-   * Records the pings in a chunk of output. A reply was sent one round trip ago, and a missed ping one interval ago.
+   * Records the pings in a chunk of output. A ping with a reply was sent one round trip ago, and a missed ping one
+   * interval ago.
    */
-  #read(text: string): void {
+  #recordPings(text: string): void {
     const lines = (this.#partialLine + text).split('\n');
     this.#partialLine = lines.pop() ?? '';
     for (const line of lines) {
       const [, repliedSeq, roundTripMs, missedSeq] =
         /^\d+ bytes from .*icmp_seq=(\d+) .*time=([\d.]+) ms|^no answer yet for icmp_seq=(\d+)/.exec(line) ?? [];
       const sequenceNumber = Number(repliedSeq ?? missedSeq ?? 0);
-      // A reply that arrives after the next ping was sent is too late: the ping still counts as lost.
       const isPingLine = sequenceNumber > 0;
+      // Only the first line about a ping counts, so a ping whose reply comes too late stays lost.
       if (isPingLine && !this.#pings.has(sequenceNumber))
         this.#pings.set(sequenceNumber, {
           at: Math.round(this.now() - Number(roundTripMs ?? pingIntervalMs)),

@@ -17,8 +17,8 @@ export interface FaultImpact {
   /** Whether another replica of a database without elections can become its primary. */
   readonly canPromote: (database: DatabaseView) => boolean;
   /**
-   * Set if several faults can be in place at the promotion. A failover manager may then be unable to see the newest
-   * replica.
+   * Set if several faults can be in place when a replica is promoted. A failover manager may then be unable to see the
+   * newest replica.
    */
   readonly afterFaults?: true;
   /** Whether servers are killed, stopped or restarted. */
@@ -26,28 +26,28 @@ export interface FaultImpact {
 }
 
 /**
- * Lists the changes that a trial's faults can cause in each database, for the data-loss guard to check.
- * - `promote`: another replica becomes the primary.
- * - `reunite`: the old primary returns, and follows one of the nodes in `after`.
- * - `crash`: a server that accepts writes crashes, and comes back with its own disk.
+ * Lists the changes that a trial's faults can cause in each database, for the guard to check: a promotion, the return
+ * of the old primary (`reunite`), and the crash of a server that accepts writes.
  */
 export function listFaultChanges(
   { view }: Pick<TrialLab, 'view'>,
-  { canPromote: promotes, crashesServers, ...promoteOptions }: FaultImpact,
+  { canPromote: canFaultsPromote, crashesServers, ...promoteOptions }: FaultImpact,
 ): readonly GuardedChange[] {
   return view.databases.flatMap((database): readonly GuardedChange[] => {
     const { leaders, voting } = getTally(database);
     // In a leaderless database all members are alike, so checking one is enough.
     const writableNodes = database.traits.leaderless === true ? voting.slice(0, 1) : leaders;
-    const canPromote = !hasVotes(database) && promotes(database);
+    const canPromote = !hasVotes(database) && canFaultsPromote(database);
     // An experiment ends its faults itself, at a point where the guard can no longer refuse. So check in advance that
-    // the old primary can return and follow (`reunite`) after a failover manager has promoted another node.
+    // the old primary can return and follow the node that a failover manager has promoted.
     const hasFailoverManager = database.promotedBy !== undefined;
-    const returningPrimaries = canPromote && promoteOptions.afterFaults === true && hasFailoverManager ? leaders : [];
-    const candidates = listFailoverReadyNodes(database);
+    const hasConcurrentFaults = promoteOptions.afterFaults === true;
+    const returningPrimaries = canPromote && hasConcurrentFaults && hasFailoverManager ? leaders : [];
+    const promotionCandidates = listFailoverReadyNodes(database);
     const changes: GuardedChange[] = [];
     if (canPromote) changes.push({ does: 'promote', database, ...promoteOptions });
-    for (const node of returningPrimaries) changes.push({ does: 'reunite', database, node, after: candidates });
+    for (const node of returningPrimaries)
+      changes.push({ does: 'reunite', database, node, after: promotionCandidates });
     if (crashesServers)
       for (const node of writableNodes) changes.push({ does: 'crash', database, node, restartsInOldRole: true });
     return changes;
@@ -72,7 +72,10 @@ const failoverTimeoutMs = 60_000;
 export interface EndingFaults {
   /** The nodes that will be started, resumed or reconnected. */
   readonly nodes: readonly string[];
-  /** The link faults that will remain. `heal` means those from before the trial. */
+  /**
+   * An edit that yields the link faults which remain, or `heal` to return to those from before the trial. Absent if the
+   * links do not change.
+   */
   readonly links?: LinkEdit | 'heal';
 }
 
@@ -80,8 +83,7 @@ export interface EndingFaults {
  * Waits until the faults can be ended safely. It is unsafe if a returning replica with less data would become the
  * source of the others. A failover can remove that risk, hence the wait. {@link buildFaultGuardSteps} checks this
  * before the trial, but the user can have changed anything since.
- * @param ending by default, all faults of the trial: its broken nodes return, and the links go back to `record.links`,
- *   their state before the trial
+ * @param ending by default, all faults of the trial
  * @throws LabError 'step/timeout' with the guard's refusal
  */
 export async function waitUntilSafeToEndFaults(
@@ -89,9 +91,10 @@ export async function waitUntilSafeToEndFaults(
   ending?: EndingFaults,
 ): Promise<void> {
   const { nodes, links } = ending ?? { nodes: record.broken, links: 'heal' };
-  const edit: LinkEdit | undefined = links === 'heal' ? (currentLinks) => record.links ?? currentLinks : links;
+  const revertToLinksBeforeTrial: LinkEdit = (currentLinks) => record.links ?? currentLinks;
+  const linkEdit = links === 'heal' ? revertToLinksBeforeTrial : links;
   await clients.changes.retry(neverCancelled, clients.scaleTimeout(failoverTimeoutMs), async () => {
     for (const action of ['start', 'resume', 'reconnect'] as const) await guardNodeReturn(deps, name, action, nodes);
-    if (edit !== undefined) await guardLinks(deps, name, edit, `\`quorate heal ${name} --force\` in a shell`);
+    if (linkEdit !== undefined) await guardLinks(deps, name, linkEdit, `\`quorate heal ${name} --force\` in a shell`);
   });
 }

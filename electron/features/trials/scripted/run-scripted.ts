@@ -5,9 +5,10 @@ import { runTrial, type TrialSteps, type TrialSubject } from '../run-trial.ts';
 
 /**
  * The phases of a trial in a lab that only exists for testing. After a failure or a cancellation, that lab is destroyed
- * or kept for examination, so nothing is undone.
+ * or kept for examination, so its faults are not ended.
  */
 export interface ScriptedPlan<T> {
+  /** Injects the faults, and measures their effect. */
   schedule(): Promise<T>;
   /** Ends the faults. @returns whether the lab works again, so that its rows can be checked and removed */
   undo(result: T): Promise<boolean>;
@@ -29,7 +30,7 @@ const directSteps: TrialSteps = {
 export async function runScriptedTrial<T>(client: CanaryClient, plan: ScriptedPlan<T>): Promise<T> {
   const subject: TrialSubject = {
     cleanupFailures: [],
-    // There is nothing to stop: each write loop has ended together with the wait that started it.
+    // There is nothing to stop, because each write loop has already ended. `true` reports that the lab still exists.
     stopClients: () => Promise.resolve(true),
     removeRows: async () => {
       const { exitCode } = await client.run('remove', client.lab.members[0] ?? '');
@@ -37,7 +38,7 @@ export async function runScriptedTrial<T>(client: CanaryClient, plan: ScriptedPl
     },
   };
   let result!: T;
-  let isRecovered = false;
+  let hasLabRecovered = false;
   await runTrial(directSteps, subject, {
     schedule: async () => {
       result = await plan.schedule();
@@ -45,14 +46,13 @@ export async function runScriptedTrial<T>(client: CanaryClient, plan: ScriptedPl
     undo: async (attempt, didScheduleComplete) => {
       if (!didScheduleComplete) return false;
       return attempt('The faults were not ended', async () => {
-        isRecovered = await plan.undo(result);
+        hasLabRecovered = await plan.undo(result);
       });
     },
-    check: async () => (isRecovered ? plan.check?.(result) : undefined),
-    shouldRemoveRows: () => isRecovered,
+    check: async () => (hasLabRecovered ? plan.check?.(result) : undefined),
+    shouldRemoveRows: () => hasLabRecovered,
   });
-  // `cleanupFailures` holds the parts of the rollback that failed. `isRowRemoval` marks the removal of the rows.
-  const failure = subject.cleanupFailures.find(({ isRowRemoval }) => isRowRemoval !== true);
-  if (failure !== undefined) throw fromWireError(failure.error);
+  const fatalFailure = subject.cleanupFailures.find(({ isRowRemoval }) => isRowRemoval !== true);
+  if (fatalFailure !== undefined) throw fromWireError(fatalFailure.error);
   return result;
 }

@@ -28,19 +28,23 @@ export const hasCheckboxes = ({ children }: List): boolean =>
  */
 export function parseCheckboxList({ children }: List, context: ParseContext): readonly WalkthroughBlock[] {
   for (const item of children) {
-    const at = item.position?.start;
-    // Record the line, so that it is not reported later as a checkbox that was not read.
-    context.boxes.add(at?.line ?? 0);
-    if (typeof item.checked !== 'boolean') context.problems.add(at, 'This item has no `[ ]`, unlike the others.');
+    const position = item.position?.start;
+    // Record the line, so that its checkbox is not reported later as overlooked.
+    context.boxes.add(position?.line ?? 0);
+    if (typeof item.checked !== 'boolean') context.problems.add(position, 'This item has no `[ ]`, unlike the others.');
   }
   const items = children.filter(({ checked }) => typeof checked === 'boolean');
   return splitIntoGroups(items).map((group): WalkthroughBlock => {
     const hasRightAnswer = group.some(({ checked }) => checked === true);
-    if (group.some(endsInCondition) || !hasRightAnswer)
-      return { type: 'checks', checks: group.flatMap((item) => readCheck(item, context)) };
+    const isListOfChecks = group.some(endsInCondition) || !hasRightAnswer;
+    if (isListOfChecks) return { type: 'checks', checks: group.flatMap((item) => readCheck(item, context)) };
     if (group.length === 1)
       context.problems.warn(group[0]?.position?.start, 'This is read as a question with only one answer.');
-    return { type: 'question', id: context.nextId('question'), choices: group.map((one) => readChoice(one, context)) };
+    return {
+      type: 'question',
+      id: context.nextId('question'),
+      choices: group.map((item) => readChoice(item, context)),
+    };
   });
 }
 
@@ -55,26 +59,26 @@ function splitIntoGroups(items: readonly ListItem[]): readonly (readonly ListIte
   const areOfSameKind = (item: ListItem, next: ListItem) => endsInCondition(item) === endsInCondition(next);
   const areOnAdjacentLines = (item: ListItem, next: ListItem) =>
     (next.position?.start.line ?? 0) - (item.position?.end.line ?? 0) < 2;
-  return splitIntoRuns(items, areOfSameKind).flatMap((run) => {
-    const lists = splitIntoRuns(run, areOnAdjacentLines);
+  return splitIntoSequences(items, areOfSameKind).flatMap((group) => {
+    const lists = splitIntoSequences(group, areOnAdjacentLines);
     const areQuestions = lists.every((list) => list.length > 1 && list.some(({ checked }) => checked === true));
-    return areQuestions ? lists : [run];
+    return areQuestions ? lists : [group];
   });
 }
 
-/** Splits items into runs of neighbours that belong together. */
-function splitIntoRuns<T>(
+/** Splits items into sequences of neighbours that belong together. */
+function splitIntoSequences<T>(
   items: readonly T[],
-  belongTogether: (one: T, next: T) => boolean,
+  belongTogether: (item: T, next: T) => boolean,
 ): readonly (readonly T[])[] {
-  const runs: T[][] = [];
+  const sequences: T[][] = [];
   for (const item of items) {
-    const run = runs.at(-1);
-    const last = run?.at(-1);
-    if (last !== undefined && belongTogether(last, item)) run?.push(item);
-    else runs.push([item]);
+    const sequence = sequences.at(-1);
+    const last = sequence?.at(-1);
+    if (last !== undefined && belongTogether(last, item)) sequence?.push(item);
+    else sequences.push([item]);
   }
-  return runs;
+  return sequences;
 }
 
 /**
@@ -94,10 +98,10 @@ function getInlineNodes({ children: [first] }: ListItem): readonly PhrasingConte
  * choices of a question: a condition without text, and a condition in the explanation after a colon.
  */
 function endsInCondition(item: ListItem): boolean {
-  const phrases = getInlineNodes(item);
-  const last = phrases.at(-1);
-  const hasExplanation = phrases.slice(0, -1).some((node) => node.type === 'text' && /:\s+\S/.test(node.value));
-  return phrases.length > 1 && !hasExplanation && last?.type === 'inlineCode' && looksLikeCondition(last.value);
+  const inlineNodes = getInlineNodes(item);
+  const last = inlineNodes.at(-1);
+  const hasExplanation = inlineNodes.slice(0, -1).some((node) => node.type === 'text' && /:\s+\S/.test(node.value));
+  return inlineNodes.length > 1 && !hasExplanation && last?.type === 'inlineCode' && looksLikeCondition(last.value);
 }
 
 /** Warns of a list item that looks like a check but has no checkbox. */
@@ -120,7 +124,7 @@ function readChoice(item: ListItem, context: ParseContext): QuestionChoice {
   requireSingleParagraph(item, context);
   const [first] = item.children;
   const content = parseInlineContent(first?.type === 'paragraph' ? first.children : [], context);
-  const right = item.checked === true;
+  const isRight = item.checked === true;
   const last = getInlineNodes(item).at(-1);
   if (last?.type === 'inlineCode' && content.length > 1 && looksLikeCondition(last.value))
     context.problems.warn(
@@ -128,18 +132,21 @@ function readChoice(item: ListItem, context: ParseContext): QuestionChoice {
       'This is read as an answer to a question, so its condition is not checked.',
       'If it is a check, put a sentence between it and the answers.',
     );
-  // Split the content at the first colon in plain text, into the answer and its explanation (`why`).
+  // Split the content at the first colon in plain text, into the answer and its explanation.
   const colonPartIndex = content.findIndex((part) => part.type === 'text' && /:\s/.test(part.text));
   const part = content[colonPartIndex];
-  if (part?.type !== 'text') return { content, why: null, right };
+  if (part?.type !== 'text') return { content, why: null, right: isRight };
   const colon = part.text.search(/:\s/);
-  const toInline = (words: string): readonly WalkthroughInline[] =>
-    words === '' ? [] : [{ type: 'text', text: words }];
-  const why = capitalised([...toInline(part.text.slice(colon + 1).trimStart()), ...content.slice(colonPartIndex + 1)]);
-  return { content: [...content.slice(0, colonPartIndex), ...toInline(part.text.slice(0, colon))], why, right };
+  const toInline = (text: string): readonly WalkthroughInline[] => (text === '' ? [] : [{ type: 'text', text: text }]);
+  const explanation = capitalise([
+    ...toInline(part.text.slice(colon + 1).trimStart()),
+    ...content.slice(colonPartIndex + 1),
+  ]);
+  const answer = [...content.slice(0, colonPartIndex), ...toInline(part.text.slice(0, colon))];
+  return { content: answer, why: explanation, right: isRight };
 }
 
-function capitalised([first, ...rest]: readonly WalkthroughInline[]): readonly WalkthroughInline[] {
+function capitalise([first, ...rest]: readonly WalkthroughInline[]): readonly WalkthroughInline[] {
   if (first?.type !== 'text') return first === undefined ? [] : [first, ...rest];
   return [{ type: 'text', text: first.text.charAt(0).toUpperCase() + first.text.slice(1) }, ...rest];
 }
@@ -151,12 +158,12 @@ function capitalised([first, ...rest]: readonly WalkthroughInline[]): readonly W
 function readCheck(item: ListItem, context: ParseContext): readonly WalkthroughCheck[] {
   const { problems } = context;
   requireSingleParagraph(item, context);
-  const phrases = getInlineNodes(item);
+  const inlineNodes = getInlineNodes(item);
   const itemPosition = item.position?.start;
-  const last = phrases.at(-1);
+  const last = inlineNodes.at(-1);
   if (last?.type !== 'inlineCode') {
     const fix = 'End it with one, e.g. `members.node-2`. For a question, mark the right answer with `[x]`.';
-    if (listCodeSpans(parseInlineContent(phrases, context)).some(looksLikeCondition))
+    if (listCodeSpans(parseInlineContent(inlineNodes, context)).some(looksLikeCondition))
       problems.add(itemPosition, 'The condition of a check must be at its end, and plain code.');
     else problems.add(itemPosition, 'This check has no condition.', fix);
     return [];
@@ -167,7 +174,7 @@ function readCheck(item: ListItem, context: ParseContext): readonly WalkthroughC
       'This check is ticked already.',
       'Write `[ ]`. An `[x]` marks the right answer to a question.',
     );
-  const descriptionNodes = phrases.slice(0, -1);
+  const descriptionNodes = inlineNodes.slice(0, -1);
   const separator = descriptionNodes.at(-1);
   const earlierCode = descriptionNodes.findLast((node) => node.type === 'inlineCode');
   if (earlierCode !== undefined && looksLikeCondition(earlierCode.value)) {
@@ -181,12 +188,12 @@ function readCheck(item: ListItem, context: ParseContext): readonly WalkthroughC
   const content = parseInlineContent(descriptionNodes, context);
   if (inlineToPlainText(content).trim() === '')
     problems.add(itemPosition, 'This check does not say what is to be reached.');
-  const at = last.position?.start;
-  checkCondition(
+  const conditionPosition = last.position?.start;
+  validateCheckCondition(
     last.value,
     context,
-    (...why) => problems.add(at, ...why),
-    (...why) => problems.warn(at, ...why),
+    (...problem) => problems.add(conditionPosition, ...problem),
+    (...problem) => problems.warn(conditionPosition, ...problem),
   );
   return [
     { id: context.nextId('check'), content: trimEnd(content), condition: last.value, line: itemPosition?.line ?? 1 },
@@ -206,27 +213,33 @@ function trimEnd(content: readonly WalkthroughInline[]): readonly WalkthroughInl
 }
 
 /**
- * Validates the condition of a check, and reports errors through `add` and warnings through `warn`. A command is
- * checked for its node and its shell syntax. A condition on the lab's view is checked for its path and its values.
+ * Validates the condition of a check. For a command, it validates the node and the shell syntax. For a condition on the
+ * lab's view, it validates the path and the values.
  */
-function checkCondition(text: string, context: ParseContext, add: ReportProblem, warn: ReportProblem): void {
+function validateCheckCondition(
+  text: string,
+  context: ParseContext,
+  reportError: ReportProblem,
+  reportWarning: ReportProblem,
+): void {
   const condition = parseCheckCondition(text);
-  if (typeof condition === 'string') return add(condition);
+  // A string is the message of a syntax error.
+  if (typeof condition === 'string') return reportError(condition);
   if (condition.kind === 'command') {
-    reportUnknownNodeOrRole(condition.node, context, add);
-    for (const { why } of findUntypableText(condition.command)) add(...why);
+    reportUnknownNodeOrRole(condition.node, context, reportError);
+    for (const { why: problem } of findUntypableText(condition.command)) reportError(...problem);
     const { maskedText: withoutComments, missingSyntax: missingEnd } = scanShell(condition.command);
-    if (withoutComments.trim() === '') warn('This command is a comment, so the check is always done.');
-    else if (missingEnd !== null) add(`This command lacks ${missingEnd}.`);
+    if (withoutComments.trim() === '') reportWarning('This command is a comment, so the check is always done.');
+    else if (missingEnd !== null) reportError(`This command lacks ${missingEnd}.`);
     else if (isSql(condition.command, '', context))
-      add(
+      reportError(
         'This is SQL, but a shell would run it.',
         `Pass it to ${findSqlClient(context)?.program ?? 'the client of a database'}.`,
       );
     return;
   }
-  const why = validateConditionPath(condition, context) ?? detectNeverTrue(condition, context);
-  if (why !== null) return add(...why);
+  const error = validateConditionPath(condition, context) ?? detectNeverTrue(condition, context);
+  if (error !== null) return reportError(...error);
   const warning = detectAlwaysTrue(condition, context) ?? detectUnlikelyCondition(condition, context);
-  if (warning !== null) warn(...warning);
+  if (warning !== null) reportWarning(...warning);
 }

@@ -1,11 +1,9 @@
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 
-/**
- * A condition that is true in a view of the lab. A condition is the expression that a walkthrough's check tests, e.g.
- * `nodes.node-1.state = running`.
- */
+/** A condition that is true in a view of the lab. */
 export interface TrueCondition {
+  /** What a walkthrough's check tests, e.g. `nodes.node-1.state = running`. */
   readonly condition: string;
   /** The text for a check that the condition is true. */
   readonly description: string;
@@ -15,12 +13,12 @@ export interface TrueCondition {
 
 /**
  * Lists the conditions that are true in a view and could become the checks of a recorded walkthrough, keyed by their
- * text. Parts of the lab that do not respond contribute none.
+ * expression. Parts of the lab that do not respond contribute none.
  */
 export function listTrueConditions(view: LabView): ReadonlyMap<string, TrueCondition> {
   const conditions: TrueCondition[] = [];
-  const add = (condition: string, description: string, negatedDescription: string | null = null) =>
-    conditions.push({ condition, description, negatedDescription });
+  const add = (expression: string, description: string, negatedDescription: string | null = null) =>
+    conditions.push({ condition: expression, description, negatedDescription });
   for (const { name, state, cut } of view.nodes) {
     add(`nodes.${name}.state = ${state}`, `${name} is ${state}`);
     add(`nodes.${name}.cut = ${cut}`, `${name} is ${cut ? 'disconnected' : 'connected'}`);

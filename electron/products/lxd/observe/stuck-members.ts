@@ -3,10 +3,10 @@ import { ClusterQuery } from './cluster-query.ts';
 
 const timing = { intervalMs: 3000, idleIntervalMs: 3000, timeoutMs: 4000, retryDelayMs: 1000 };
 
-export interface StuckMembersOptions<N> {
+export interface StuckMembersOptions<Member> {
   readonly now: () => Millis;
-  /** Sends a request that needs the global database. @throws LabError if the node does not respond */
-  readonly query: (member: N, timeout: number) => Promise<unknown>;
+  /** Sends a request that needs the global database. @throws LabError if the member does not respond */
+  readonly query: (member: Member, timeout: number) => Promise<unknown>;
   readonly onChange: () => void;
 }
 
@@ -15,35 +15,37 @@ export interface StuckMembersOptions<N> {
  * daemon has a single connection to the leader. If the leader hangs, that connection can stay blocked long after
  * another has been elected (seen with LXD 5.0.2: "Failed to begin transaction: context deadline exceeded").
  */
-export class StuckMembers<N> {
-  readonly #queries = new Map<N, ClusterQuery<N, unknown>>();
+export class StuckMembers<Member> {
+  readonly #queries = new Map<Member, ClusterQuery<Member, unknown>>();
 
-  constructor(private readonly options: StuckMembersOptions<N>) {}
+  constructor(private readonly options: StuckMembersOptions<Member>) {}
 
   /** The members whose last request failed. */
-  get nodes(): readonly N[] {
-    return [...this.#queries].filter(([, { settled, observed }]) => settled && !observed.answers).map(([node]) => node);
+  get nodes(): readonly Member[] {
+    return [...this.#queries]
+      .filter(([, { settled, observed }]) => settled && !observed.answers)
+      .map(([member]) => member);
   }
 
   /** Returns the error of the last request to this member, or null if it succeeded. */
-  getLastError(node: N): string | null {
-    return this.#queries.get(node)?.failure?.text ?? null;
+  getLastError(member: Member): string | null {
+    return this.#queries.get(member)?.failure?.text ?? null;
   }
 
   get isInitialPollPending(): boolean {
     return [...this.#queries.values()].some(({ settled }) => !settled);
   }
 
-  /** Sets the nodes to poll, and stops polling all others. */
-  follow(nodes: readonly N[]): void {
-    for (const [node, query] of this.#queries) {
-      if (nodes.includes(node)) continue;
+  /** Sets the members to poll, and stops polling all others. */
+  follow(members: readonly Member[]): void {
+    for (const [member, query] of this.#queries) {
+      if (members.includes(member)) continue;
       query.close();
-      this.#queries.delete(node);
+      this.#queries.delete(member);
     }
-    for (const node of nodes.filter((one) => !this.#queries.has(one))) {
-      const query = new ClusterQuery({ ...this.options, source: 'API', timing, nodes: () => [node] });
-      this.#queries.set(node, query);
+    for (const member of members.filter((candidate) => !this.#queries.has(candidate))) {
+      const query = new ClusterQuery({ ...this.options, source: 'API', timing, nodes: () => [member] });
+      this.#queries.set(member, query);
       query.pollNow();
     }
   }

@@ -3,12 +3,13 @@ import { actionRemedy, advise, type Advice } from '../../../../shared/verdict/re
 import type { HasPersisted } from '../../../core/observers/problem-debouncer.ts';
 import type { AgentFacts } from './inventory.ts';
 
-/**
- * How long an agent (the management daemon of a host) must be unresponsive before there is a warning. `usual` allows
- * for the automatic restart of an agent that has exited. `atFirst` applies to an agent that has never responded, for
- * which the initial poll has already waited.
- */
-const debounceMs = { usual: 5000, atFirst: 500 };
+/** How long an agent (the management daemon of a host) must be unresponsive before there is a warning. */
+const debounceMs = {
+  // Allows for the automatic restart of an agent that has exited.
+  stoppedResponding: 5000,
+  // The initial poll has already waited.
+  neverResponded: 500,
+};
 
 /** The observations from which the warnings about hosts are derived. */
 export interface HostFacts {
@@ -31,12 +32,14 @@ export function buildHostWarnings(facts: HostFacts, hasPersisted: HasPersisted):
     const { node, answers, status } = host;
     if (!answers) {
       const hasNeverResponded = status === null;
-      if (!hasPersisted(`agent ${node}`, hasNeverResponded ? debounceMs.atFirst : debounceMs.usual)) return [];
+      const delayMs = hasNeverResponded ? debounceMs.neverResponded : debounceMs.stoppedResponding;
+      if (!hasPersisted(`agent ${node}`, delayMs)) return [];
       const advice = advise(facts.lab, 'Restart its node', { do: 'restart', nodes: [node] });
       return [{ code: 'host/silent', message: `The agent on ${node} does not respond.`, ...advice, node }];
     }
     if (status?.error == null) return [];
     const message = `${node} cannot reach the shared database, so it knows no hosts and no storage: ${status.error}`;
+    // Empty `peers` mean that a faulty link to the primary of any database can explain this warning.
     return [{ code: 'host/no-database', message, ...adviseOnLostDatabase(facts, host), node, peers: [] }];
   });
 }
@@ -46,7 +49,7 @@ export function buildHostWarnings(facts: HostFacts, hasPersisted: HasPersisted):
  * hint.
  */
 function adviseOnLostDatabase({ lab, primary, findNode }: HostFacts, { node, status }: AgentFacts): Advice {
-  // The status of such an agent only names the database host in its error, which is libpq's message, e.g.
+  // The agent reports the database host only within its error, which is libpq's message, e.g.
   // `connection to server at "localhost" (::1), port 5432 failed`.
   const databaseHost = /server at "([^"]+)"/.exec(status?.error ?? '')?.[1] ?? '';
   const databaseNode = databaseHost === 'localhost' ? node : findNode(databaseHost);

@@ -9,14 +9,14 @@ import { listPossibleHosts, buildStorageEntities, buildHostMembers, type AgentFa
 import { buildMirrorEntities, buildMirrorWarnings } from './mirrors.ts';
 
 /**
- * Starts observing an openATTIC lab, whose nodes (hosts) share one PostgreSQL database. It polls the management agent
- * of each host, which reports the list of hosts, the storage objects and the DRBD mirrors. The database is observed by
- * a nested PostgreSQL watch, and `current` merges both results.
+ * Starts observing an openATTIC lab, whose nodes share one PostgreSQL database. It polls the management agent of each
+ * node for the cluster's members (which openATTIC calls hosts), the storage objects and the DRBD mirrors. A nested
+ * watch observes the database.
  */
-export function watchOpenattic(lab: ObservedLab, subject: PostgresSubject): ProductWatch {
+export function watchOpenattic(lab: ObservedLab, databaseIdentity: PostgresSubject): ProductWatch {
   const getAgents = pollNodes(lab, agentPoll);
-  const observePostgres = lab.nestWatch((inner) =>
-    watchPostgres(inner, subject, {
+  const observePostgres = lab.nestWatch((innerLab) =>
+    watchPostgres(innerLab, databaseIdentity, {
       name: openatticDatabaseName,
       passwordFile: databaseIni,
       // Extracts `secret` from the line `password = secret`.
@@ -39,11 +39,13 @@ export function watchOpenattic(lab: ObservedLab, subject: PostgresSubject): Prod
       const findNodeByHostName = (host: string) => members.find(({ address }) => address === host)?.name ?? null;
       const storage = buildStorageEntities(agents, findNodeByHostName);
       const hasBeenPolled = (node: string) =>
-        getAgents().some((one) => one.name === node && one.state === 'running' && !one.asking);
-      const hosts = agents.filter(({ node }) => hasBeenPolled(node) && members.some(({ name }) => name === node));
-      const [primary = null] = databaseObservations.databases.map((one) => getQuorum(one).leader);
-      const warningsAboutHosts = buildHostWarnings(
-        { lab: lab.request.name, hosts, primary, findNode: findNodeByHostName },
+        getAgents().some(({ name, state, asking }) => name === node && state === 'running' && !asking);
+      const polledMemberAgents = agents.filter(
+        ({ node }) => hasBeenPolled(node) && members.some(({ name }) => name === node),
+      );
+      const [primary = null] = databaseObservations.databases.map((database) => getQuorum(database).leader);
+      const hostWarnings = buildHostWarnings(
+        { lab: lab.request.name, hosts: polledMemberAgents, primary, findNode: findNodeByHostName },
         hasPersisted,
       );
       const listServices = ({ node, answers, status }: AgentFacts) => [
@@ -58,7 +60,7 @@ export function watchOpenattic(lab: ObservedLab, subject: PostgresSubject): Prod
         clients: members.map(({ name }) => name),
         entities: { ...storage, entities: [...storage.entities, ...buildMirrorEntities(agents)] },
         services: new Map(agents.map((agent) => [agent.node, listServices(agent)])),
-        warnings: [...warningsAboutHosts, ...databaseObservations.warnings, ...buildMirrorWarnings(agents)],
+        warnings: [...hostWarnings, ...databaseObservations.warnings, ...buildMirrorWarnings(agents)],
       };
     },
   };

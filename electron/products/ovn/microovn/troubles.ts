@@ -21,7 +21,7 @@ const stopCommands = {
   switchDatabase: 'sv down switch-database',
 };
 
-const pki = `${microovnCommonFolder}/data/pki`;
+const pkiFolder = `${microovnCommonFolder}/data/pki`;
 const localCtlCommand = (id: 'nb' | 'sb') =>
   `ovn-${id}ctl --db=unix:${microovnLayout.runDir}/ovn${id}_db.sock --no-leader-only`;
 
@@ -29,19 +29,16 @@ const localCtlCommand = (id: 'nb' | 'sb') =>
  * Returns a script that recreates the Southbound's connection with these options, because a server only applies the
  * options of a connection when it opens it.
  */
-const reopenConnection = (options: string) =>
+const reopenConnectionScript = (options: string) =>
   `${localCtlCommand('sb')} del-connection && sleep 2 && ${localCtlCommand('sb')} set-connection ${options} pssl:6642`;
 
-/**
- * Troubles with the table `Connection`, which tells the servers where and how to listen. In this file, `stage` causes a
- * fault and `mend` repairs it by hand. `says` is the warning that Quorate must show, and `expect` is the number of
- * nodes that the lab can still lose, or `no-writes`. `challenge` offers the trouble as an exercise.
- */
+/** Troubles with the table `Connection`, which tells the servers where and how to listen. */
 const connectionTroubles: readonly Trouble[] = [
   {
     name: 'southbound-read-only',
     title: 'The Southbound is read-only',
-    stage: [{ on: 'leader', run: reopenConnection('read-only') }],
+    stage: [{ on: 'leader', run: reopenConnectionScript('read-only') }],
+    // The warning that Quorate must show.
     says: { code: 'client/refused', texts: ['read_only=false'], quote: 'read only mode' },
     challenge: {
       level: 'medium',
@@ -66,10 +63,13 @@ const connectionTroubles: readonly Trouble[] = [
   {
     name: 'northd-as-chassis',
     title: 'northd has the role of a chassis',
-    stage: [{ on: 'leader', run: `${reopenConnection('role=ovn-controller')} && sleep 1 && ovn-nbctl ls-add stuck` }],
+    stage: [
+      { on: 'leader', run: `${reopenConnectionScript('role=ovn-controller')} && sleep 1 && ovn-nbctl ls-add stuck` },
+    ],
     says: { code: 'northd/not-working', texts: ['not known', 'transaction error'] },
     expect: 'no-writes',
-    mend: [{ on: 'leader', run: reopenConnection('') }],
+    // The repair by hand.
+    mend: [{ on: 'leader', run: reopenConnectionScript('') }],
   },
 ];
 
@@ -77,22 +77,22 @@ const connectionTroubles: readonly Trouble[] = [
  * A script that gives the cluster a new certificate authority, and prints its key so that a later step can sign with
  * it.
  */
-const installTestAuthority = `openssl genpkey -algorithm ec -pkeyopt ec_paramgen_curve:prime256v1 -out /tmp/ca-privkey.pem
+const installTestAuthorityScript = `openssl genpkey -algorithm ec -pkeyopt ec_paramgen_curve:prime256v1 -out /tmp/ca-privkey.pem
 ${replaceCertificateScript('/tmp/ca')}
 microovn certificates set-ca --cert /tmp/ca-cert.pem --key /tmp/ca-privkey.pem >&2
 cat /tmp/ca-privkey.pem`;
 
 /** A script that gives a node's client an expired certificate, signed with the authority's key in `/tmp/authority`. */
-const expireClient = replaceCertificateScript(
-  `${pki}/client`,
-  expiredCertificateOptions(`${pki}/cacert.pem`, '/tmp/authority'),
+const expireClientCertificateScript = replaceCertificateScript(
+  `${pkiFolder}/client`,
+  expiredCertificateOptions(`${pkiFolder}/cacert.pem`, '/tmp/authority'),
 );
 
 const certificateTroubles: readonly Trouble[] = [
   {
     name: 'foreign-certificate',
     title: "The leader's certificate is not signed by the cluster",
-    stage: [{ on: 'leader', run: replaceCertificateScript(`${pki}/ovnnb`) }],
+    stage: [{ on: 'leader', run: replaceCertificateScript(`${pkiFolder}/ovnnb`) }],
     says: { about: 'leader', code: 'client/refused', texts: ['reissue ovnnb'] },
     expect: 'no-writes',
   },
@@ -100,8 +100,8 @@ const certificateTroubles: readonly Trouble[] = [
     name: 'client-certificates-expired',
     title: "The clients' certificates have expired",
     stage: [
-      { on: 'leader', run: installTestAuthority, save: 'key' },
-      { on: 'all', run: `echo "$key" >/tmp/authority && ${expireClient}` },
+      { on: 'leader', run: installTestAuthorityScript, save: 'key' },
+      { on: 'all', run: `echo "$key" >/tmp/authority && ${expireClientCertificateScript}` },
     ],
     says: { code: 'client/refused', texts: ['reissue client'] },
     expect: 'no-writes',
@@ -110,10 +110,11 @@ const certificateTroubles: readonly Trouble[] = [
     name: 'client-certificate-expired',
     title: "One client's certificate has expired",
     stage: [
-      { on: 'leader', run: installTestAuthority, save: 'key' },
-      { on: 'other', run: `echo "$key" >/tmp/authority && ${expireClient}` },
+      { on: 'leader', run: installTestAuthorityScript, save: 'key' },
+      { on: 'other', run: `echo "$key" >/tmp/authority && ${expireClientCertificateScript}` },
     ],
     says: { about: 'other', code: 'client/refused', texts: ['reissue client'] },
+    // The number of nodes that the lab can still lose.
     expect: 1,
   },
 ];

@@ -8,8 +8,9 @@ import {
 import { fillNorthboundDiskScript, moveLeadershipScript, bulkWriteScript, type OvnLayout } from './layout.ts';
 
 /**
- * Troubles (staged faults) that check the headline's fault tolerance where it depends on which Raft servers could
- * become the leader. `margin` says which nodes the lab can still lose.
+ * Builds the troubles that check the headline's fault tolerance (`margin`) where it depends on which Raft servers could
+ * become the leader. Nodes are named by their role before the fault: `leader`, and the followers `follower` and
+ * `other`.
  */
 export const raftMarginTroubles = (layout: OvnLayout): readonly Trouble[] => [
   marginTrouble({

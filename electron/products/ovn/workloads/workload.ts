@@ -19,7 +19,7 @@ export interface Workload {
   readonly address: string;
   /** The address of its router, if the switch has one. */
   readonly gateway: string | null;
-  /** The `iface-id-ver` that the logical port requires of its interface (see `LogicalPortView.interfaceVersion`). */
+  /** The `iface-id-ver` that the logical port requires of its interface. */
   readonly version?: string | undefined;
 }
 
@@ -37,9 +37,9 @@ export const getWorkloadInterfaceName = (name: string): string =>
   validInterfaceName.test(name) ? name : `tap-${createHash('sha256').update(name).digest('hex').slice(0, 10)}`;
 
 /** Returns the arguments of `ovn-nbctl` that create a workload's logical port, if it does not exist. */
-export function buildLogicalPortArgs(onSwitch: string, { name, mac, address }: Workload): readonly string[] {
+export function buildLogicalPortArgs(switchName: string, { name, mac, address }: Workload): readonly string[] {
   const addresses = `${mac} ${stripPrefixLength(address)}`;
-  return ['--', '--may-exist', 'lsp-add', onSwitch, name, '--', 'lsp-set-addresses', name, addresses];
+  return ['--', '--may-exist', 'lsp-add', switchName, name, '--', 'lsp-set-addresses', name, addresses];
 }
 
 /** Quotes an IPv6 address, because ovs-vsctl needs quotes around its colons. */
@@ -47,16 +47,16 @@ const quoteIfIpv6 = (address: string) => (isIpv6(address) ? `"${address}"` : add
 
 /**
  * Builds the commands that create a workload's interface. They add it to `br-int`, lower the MTU, and run the node's
- * script `workload-ports`. That script reads the `quorate-` keys, and sets the address and the routes. It also runs at
- * each start of the node.
+ * script `workload-ports`. That script sets the address and the routes from the interface's `external-ids:quorate-*`.
+ * It also runs at each start of the node.
  */
 export function plugCommands(
   request: LabRequest,
-  prefix: OvnProgramPrefix,
+  programPrefix: OvnProgramPrefix,
   workload: Workload,
 ): readonly NodeCommand[] {
   const { name, node, mac, address, gateway, version } = workload;
-  const device = getWorkloadInterfaceName(name);
+  const interfaceName = getWorkloadInterfaceName(name);
   const ensureBridgeArgs = [
     '--may-exist',
     'add-br',
@@ -70,24 +70,33 @@ export function plugCommands(
   return [
     on(
       node,
-      ...[`${prefix}ovs-vsctl`, '--timeout=20', ...ensureBridgeArgs, '--', '--may-exist', 'add-port', 'br-int', device],
-      ...['--', 'set', 'interface', device, 'type=internal', `mac="${mac}"`],
+      ...[
+        `${programPrefix}ovs-vsctl`,
+        '--timeout=20',
+        ...ensureBridgeArgs,
+        '--',
+        '--may-exist',
+        'add-port',
+        'br-int',
+        interfaceName,
+      ],
+      ...['--', 'set', 'interface', interfaceName, 'type=internal', `mac="${mac}"`],
       `external-ids:iface-id=${/^[\w-]+$/.test(name) ? name : JSON.stringify(name)}`,
       ...(version === undefined ? [] : [`external-ids:iface-id-ver=${JSON.stringify(version)}`]),
       `external-ids:quorate-address=${quoteIfIpv6(address)}`,
       `external-ids:quorate-subnet=${quoteIfIpv6(getSubnet(address) ?? '')}`,
       ...(gateway === null ? [] : [`external-ids:quorate-gateway=${quoteIfIpv6(gateway)}`]),
     ),
-    buildWorkloadMtuCommand(node, `${prefix}ovs-vsctl`),
+    buildWorkloadMtuCommand(node, `${programPrefix}ovs-vsctl`),
     on(node, 'workload-ports'),
   ];
 }
 
 /** Builds a command that waits until ovn-controller has bound a workload's port and installed the flows. */
-export const installedCommand = (prefix: OvnProgramPrefix, { name, node }: Workload): NodeCommand =>
+export const installedCommand = (programPrefix: OvnProgramPrefix, { name, node }: Workload): NodeCommand =>
   on(
     node,
-    `${prefix}ovs-vsctl`,
+    `${programPrefix}ovs-vsctl`,
     '--timeout=30',
     'wait-until',
     'interface',

@@ -166,13 +166,14 @@ export function withStalls(
     const isPrimary = startsAsPrimary ?? isOutOfRecovery;
     if (isPrimary) return !answers && absence === 'unknown' && hasPersisted(node.name, stallThresholdMs.primary);
     if (report === null) return false;
-    if (answers && report.isDeaf) return true;
+    const { isDeaf: hasReceivedNothingForTooLong } = report;
+    if (answers && hasReceivedNothingForTooLong) return true;
     // A standby can have several entries: after a restart, the primary lists the old connection beside the new one.
     const connections = reportedConnections.filter(
       ({ address, state }) => address !== null && state !== 'backup' && nodeAt(address) === node.name,
     );
     // The confirmed positions are part of the key of the timer, so any progress restarts it.
-    const positions = connections.map(({ behindAt }) => behindAt);
+    const positions = connections.map(({ behindAt: confirmedPositionIfBehind }) => confirmedPositionIfBehind);
     const isBehind = connections.length > 0 && positions.every((position) => position != null);
     return isBehind && hasPersisted(`${node.name} ${positions.join()}`, stallThresholdMs.standby);
   };

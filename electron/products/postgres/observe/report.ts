@@ -11,14 +11,6 @@ const logFile = postgresServerLog.path;
  * standbys, whose fields `reportSchema` below describes. They come from the views `pg_stat_replication` and
  * `pg_stat_wal_receiver` and the functions `pg_control_*` (PostgreSQL 17 documentation, 27.2 and 9.28). `$1` is the
  * name of the clients' role and database.
- * - `primary`: only the host is read from `primary_conninfo`, which can contain a password.
- * - `timeline`: the first eight hexadecimal digits of a WAL file's name. For a standby that does not stream, its newest
- *   WAL file is used, because its last checkpoint can be minutes older.
- * - `log`: a standby that does not replicate or replay adds the last 16 KiB of its log in Base64, the only place that
- *   has the reason.
- * - `isDeaf`: a working receiver requests a message after half of `wal_receiver_timeout` (19.6.3), so a longer silence
- *   means that it hangs or is disconnected.
- * - `standbys`: `bytes` and `seconds` are each standby's lag in replay.
  */
 export const reportQuery = `SELECT json_build_object(
   'recovery', pg_is_in_recovery(),
@@ -72,7 +64,9 @@ const standbySchema = v.object({
   state: v.nullable(v.string()),
   /** `async`, `sync`, `quorum`, `potential`. */
   sync: v.nullable(v.string()),
+  /** The standby's replay lag, in bytes. */
   bytes: v.nullable(v.number()),
+  /** The standby's replay lag, in seconds. */
   seconds: v.nullable(v.number()),
   /** The last position that the standby has confirmed, if the primary has written more. */
   behindAt: v.nullish(v.string()),
@@ -85,6 +79,10 @@ const reportSchema = v.object({
   recovery: v.boolean(),
   /** The system identifier, which a primary and all its standbys share. */
   system: v.string(),
+  /**
+   * Read from the first eight hexadecimal digits of a WAL file's name. A standby that does not stream uses its newest
+   * WAL file, because its last checkpoint can be minutes older.
+   */
   timeline: v.number(),
   /** The position in the write-ahead log, e.g. `0/3002368`. */
   position: v.nullable(v.string()),
@@ -92,12 +90,16 @@ const reportSchema = v.object({
   received: v.nullable(v.string()),
   /** Settings that must not be lower on a standby than on its primary. */
   limits: v.record(v.string(), v.number()),
+  /** The last 16 KiB of the log in Base64, if a standby does not replicate or replay. Only its log has the reason. */
   log: v.nullable(v.string()),
   /** Whether replay is paused. The standby then still receives WAL, but applies none. */
   paused: v.boolean(),
   /** The status of the WAL receiver, e.g. `streaming`. Null if it is not running. */
   receiver: v.nullable(v.string()),
-  /** Host of the primary in the standby's settings. */
+  /**
+   * The host in the standby's `primary_conninfo`. The rest of that setting is not read, since it can contain a
+   * password.
+   */
   primary: v.nullable(v.string()),
   /** `synchronous_standby_names`, empty if no commit waits for a standby. */
   synchronous: v.string(),
@@ -105,7 +107,10 @@ const reportSchema = v.object({
   commit: v.string(),
   /** `recovery_min_apply_delay`, in milliseconds. */
   applyDelay: v.number(),
-  /** Whether a standby reports `streaming` although it has received no message from its source for too long. */
+  /**
+   * Whether a standby reports `streaming` although it has received no message from its source for too long. A working
+   * one requests a message after half of `wal_receiver_timeout` (19.6.3).
+   */
   isDeaf: v.boolean(),
   /** `default_transaction_read_only` of the server. */
   readOnly: v.boolean(),
@@ -145,12 +150,11 @@ export function parseServerReport(value: unknown, node: string): ServerReport {
   if (!parsed.success)
     throw new LabError('source/unreadable', `PostgreSQL's report cannot be read: ${v.summarize(parsed.issues)}`);
   const { log, ...fields } = parsed.output;
-  const text = Buffer.from(log ?? '', 'base64').toString();
+  const logText = Buffer.from(log ?? '', 'base64').toString();
   return {
     ...fields,
-    // `before` is null because the log line before this excerpt is unknown. `changedAt` dates lines without a full
-    // timestamp.
-    ...analyseStandbyLog(parseLogLines(text, postgresServerLog, { node, before: null, changedAt: Date.now() })),
+    // The log line before this excerpt is unknown. Lines without a full timestamp are dated relative to now.
+    ...analyseStandbyLog(parseLogLines(logText, postgresServerLog, { node, before: null, changedAt: Date.now() })),
   };
 }
 
@@ -165,7 +169,7 @@ export function countRequiredStandbys(names: string): number {
 
 /** Finds the role or database setting that overrides the server's setting `name` in the sessions of clients. */
 export const findClientSetting = ({ client }: ServerReport, name: string) =>
-  client.settings.find((one) => one.name === name);
+  client.settings.find((setting) => setting.name === name);
 
 /** Returns the value of `synchronous_commit` in the sessions of clients, unless a session overrides it. */
 export const getCommitMode = (report: ServerReport): string =>

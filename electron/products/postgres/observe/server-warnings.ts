@@ -28,27 +28,27 @@ export interface PostgresWarningFacts {
 
 /**
  * Returns the warnings about individual PostgreSQL servers: stopped, without data, refusing sessions, low on disk
- * space, read-only, or with commits that no standby confirms. A warning that is marked `unfinished` is left out while
- * the cluster is being formed. `report.recovery` is true for a standby, and false for a primary.
+ * space, read-only, or with commits that no standby confirms. A warning that is marked `unfinished` is hidden while the
+ * cluster is being formed.
  */
 export function buildServerWarnings(facts: PostgresWarningFacts, hasPersisted: HasPersisted): readonly Warning[] {
-  const running = facts.servers.filter(({ node }) => node.state === 'running');
-  return running.flatMap((server) =>
+  const serversOnRunningNodes = facts.servers.filter(({ node }) => node.state === 'running');
+  return serversOnRunningNodes.flatMap((server) =>
     [
-      stoppedWarning(server, facts, hasPersisted),
-      lostDataWarning(server, facts, hasPersisted),
-      refusalWarning(server, hasPersisted),
-      lowDiskWarning(server),
-      readOnlyStandbyWarning(server, facts),
-      waitingCommitsWarning(server, facts, hasPersisted),
+      warnOfStoppedServer(server, facts, hasPersisted),
+      warnOfLostData(server, facts, hasPersisted),
+      warnOfRefusedSessions(server, hasPersisted),
+      warnOfLowDisk(server),
+      warnOfReadOnlyStandby(server, facts),
+      warnOfWaitingCommits(server, facts, hasPersisted),
     ].flatMap((warning) =>
       warning === null ? [] : [{ ...warning, node: server.node.name, database: facts.database.id }],
     ),
   );
 }
 
-/** Warns of a server that is stopped on a running node, once the search for the reason (`stop`) has a result. */
-function stoppedWarning(
+/** Warns of a server that is stopped on a running node, once its log has been searched for the reason. */
+function warnOfStoppedServer(
   { node: { name }, stop }: PostgresServerFacts,
   { lab, database }: PostgresWarningFacts,
   hasPersisted: HasPersisted,
@@ -63,12 +63,13 @@ function stoppedWarning(
     .map(({ node }) => node);
   const stateText = canServerStart(stop) ? 'is stopped' : 'has failed';
   const noReasonNote = stop.quote === null && !stop.neverRan ? ' Its log names no reason, as after a kill.' : '';
+  // Deployments and actions stop servers on purpose.
+  const mayBeIntended = stop.neverRan || stop.quote?.text.includes('shutdown request') === true;
   return {
     code: 'replica/stopped',
     message: `The server on ${name} ${stateText}.${noReasonNote}`,
     ...adviseOnStoppedServer({ lab, replica, stop, primary: leaders[0] ?? null, rivals: otherPrimaries }),
-    // Mark the warning as `unfinished`, because deployments and actions stop servers on purpose.
-    ...(stop.neverRan || stop.quote?.text.includes('shutdown request') === true ? { unfinished: true } : {}),
+    ...(mayBeIntended ? { unfinished: true } : {}),
   };
 }
 
@@ -76,7 +77,7 @@ function stoppedWarning(
  * Warns of a server that has lost its data. The repair copies the primary's data, so there is no warning unless there
  * is exactly one primary.
  */
-function lostDataWarning(
+function warnOfLostData(
   { node: { name }, hasLostData }: PostgresServerFacts,
   { lab, database }: PostgresWarningFacts,
   hasPersisted: HasPersisted,
@@ -92,9 +93,12 @@ function lostDataWarning(
   };
 }
 
-function refusalWarning({ node: { name }, refusal }: PostgresServerFacts, hasPersisted: HasPersisted): Warning | null {
+function warnOfRefusedSessions(
+  { node: { name }, refusal }: PostgresServerFacts,
+  hasPersisted: HasPersisted,
+): Warning | null {
   if (refusal === null || !hasPersisted(`${name} refuses`, debounceMs.refusal)) return null;
-  const shuttingDown = {
+  const shutdownExplanation = {
     pattern: /the database system is shutting down/,
     advice: () =>
       adviseShellCommand(
@@ -107,15 +111,16 @@ function refusalWarning({ node: { name }, refusal }: PostgresServerFacts, hasPer
     code: 'replica/stopped',
     message: `The server on ${name} runs, but accepts no session of the superuser.`,
     ...explainError({ node: name, text: refusal }, [
-      shuttingDown,
+      shutdownExplanation,
       { pattern: noSpaceError, advice: () => ({ fix: adviseOnNoSpaceError(name, refusal) }) },
     ]),
   };
 }
 
 /** Warns of a primary that is low on disk space. On a standby, that is reported as an impairment instead. */
-function lowDiskWarning({ node: { name }, answers, report, lowDisk }: PostgresServerFacts): Warning | null {
-  if (!answers || report?.recovery !== false || lowDisk == null) return null;
+function warnOfLowDisk({ node: { name }, answers, report, lowDisk }: PostgresServerFacts): Warning | null {
+  const isPrimary = report?.recovery === false;
+  if (!answers || !isPrimary || lowDisk == null) return null;
   const effect = lowDisk.holds === 'data' ? 'cannot grow its tables' : 'crashes when it needs another file for its log';
   return {
     code: 'replica/low-on-disk',
@@ -128,12 +133,16 @@ function lowDiskWarning({ node: { name }, answers, report, lowDisk }: PostgresSe
  * Warns of a standby that would be read-only after a promotion. There is no such warning if the primary is read-only
  * too, because the primary then has a warning of its own.
  */
-function readOnlyStandbyWarning(
+function warnOfReadOnlyStandby(
   { node: { name }, answers, report }: PostgresServerFacts,
   { servers }: PostgresWarningFacts,
 ): Warning | null {
-  if (!answers || report?.recovery !== true || !report.readOnly) return null;
-  if (servers.some((one) => one.answers && one.report?.recovery === false && one.report.readOnly)) return null;
+  const isReadOnlyStandby = report?.recovery === true && report.readOnly;
+  if (!answers || !isReadOnlyStandby) return null;
+  const hasReadOnlyPrimary = servers.some(
+    (server) => server.answers && server.report?.recovery === false && server.report.readOnly,
+  );
+  if (hasReadOnlyPrimary) return null;
   const setting = 'default_transaction_read_only';
   return {
     code: 'replica/blocked',
@@ -147,22 +156,23 @@ function readOnlyStandbyWarning(
  * Warns of commits that wait although every standby replicates, because `synchronous_standby_names` names other
  * standbys or too many.
  */
-function waitingCommitsWarning(
+function warnOfWaitingCommits(
   { node: { name }, answers, report }: PostgresServerFacts,
   { database }: PostgresWarningFacts,
   hasPersisted: HasPersisted,
 ): Warning | null {
   const { replicas } = database;
-  if (!answers || report?.recovery !== false || !waitsForStandbys(report)) return null;
+  const isWaitingPrimary = answers && report?.recovery === false && waitsForStandbys(report);
+  if (!isWaitingPrimary) return null;
   const streamingStandbys = report.standbys.filter(({ state }) => state === 'streaming');
   const synchronousStandbys = streamingStandbys.filter(({ sync }) => sync !== 'async');
   const replicaCount = replicas.filter(({ kind }) => kind !== 'none').length;
-  // Whether every replica other than the primary replicates. That is also true in a lab with only the primary.
-  const doAllReplicate =
+  // Also true in a lab with only the primary.
+  const doAllStandbysReplicate =
     (streamingStandbys.length > 0 || replicaCount === 1) &&
     listFailoverReadyNodes(database).length === replicaCount - 1;
   const hasEnoughSynchronousStandbys = synchronousStandbys.length >= countRequiredStandbys(report.synchronous);
-  if (!doAllReplicate || hasEnoughSynchronousStandbys || !hasPersisted('unconfirmed', debounceMs.confirmation))
+  if (!doAllStandbysReplicate || hasEnoughSynchronousStandbys || !hasPersisted('unconfirmed', debounceMs.confirmation))
     return null;
   if (streamingStandbys.length === 0)
     return {
@@ -173,7 +183,7 @@ function waitingCommitsWarning(
     };
   return {
     code: 'database/commits-wait',
-    message: `Commits wait although every standby replicates: synchronous_standby_names is '${report.synchronous}', and the standbys of ${name} are called ${streamingStandbys.map((one) => one.name).join(', ')}.`,
+    message: `Commits wait although every standby replicates: synchronous_standby_names is '${report.synchronous}', and the standbys of ${name} are called ${streamingStandbys.map((standby) => standby.name).join(', ')}.`,
     ...adviseShellCommand(
       'Let any standby confirm them',
       name,

@@ -15,15 +15,17 @@ import { unknownCause } from '../../../../core/recipes/causes.ts';
 import { formatAppctlCommand } from '../ovsdb/appctl.ts';
 import type { ObservedOvnDatabase } from '../ovsdb/database-server.ts';
 
-/**
- * How long each problem must persist before it is reported.
- * - `broken`, a broken connection: after a restart, the other servers need a moment to reconnect.
- * - `leftover`, the vote of a node that is gone: a removed node disappears shortly before its vote.
- * - `kicked`, a server that the leader of MicroOVN's own database (id `cluster`) does not list: it may still rejoin.
- * - `unlisted`, a server that the leader of an OVN database does not list: the leader's list is read only a moment
- *   after a new server has joined.
- */
-const debounceMs = { broken: 5000, leftover: 2000, kicked: 30_000, unlisted: 3000 };
+/** How long each problem must persist before it is reported. */
+const debounceMs = {
+  // After a restart, the other servers need a moment to reconnect.
+  brokenConnection: 5000,
+  // A removed node disappears shortly before its vote.
+  leftoverVote: 2000,
+  // A server that the leader of MicroOVN's own database does not list may still rejoin.
+  kickedFromMicroOvn: 30_000,
+  // The leader's list is read only a moment after a new server has joined.
+  kickedFromOvn: 3000,
+};
 
 export interface OvsdbWarningFacts {
   /** The name of the lab, for suggested commands. */
@@ -42,32 +44,34 @@ export interface OvsdbWarningFacts {
 export function listOvsdbWarnings(facts: OvsdbWarningFacts, hasPersisted: HasPersisted): readonly Warning[] {
   const { database } = facts;
   const quorum = getQuorum(database);
-  const leftoverVotes = leftoverWarnings(facts, quorum, hasPersisted);
+  const leftoverVoteWarnings = warnOfLeftoverVotes(facts, quorum, hasPersisted);
   return [
-    ...noQuorumWarnings(database, quorum),
+    ...warnOfLostQuorum(database, quorum),
     // A leftover vote suppresses the warning about an even number of voters, since the number may be odd without it.
-    ...(leftoverVotes.length > 0 ? leftoverVotes : evenVoterWarnings(database, quorum)),
+    ...(leftoverVoteWarnings.length > 0 ? leftoverVoteWarnings : warnOfEvenVoterCount(database, quorum)),
     ...foreignWarnings(facts.lab, database),
     ...listImpairmentWarnings(database),
     ...disagreementWarnings(database, hasPersisted),
-    ...kickedWarnings(facts, quorum, hasPersisted),
-    ...brokenConnectionWarnings(facts, quorum, hasPersisted),
+    ...warnOfKickedServers(facts, quorum, hasPersisted),
+    ...warnOfBrokenConnections(facts, quorum, hasPersisted),
   ];
 }
 
 /** Returns a warning for each server that no longer exists, but whose vote the cluster still counts. */
-function leftoverWarnings(
+function warnOfLeftoverVotes(
   { database, server }: OvsdbWarningFacts,
   { leader }: Quorum,
   hasPersisted: HasPersisted,
 ): readonly Warning[] {
-  const { id, short } = database;
+  const { id, short: databaseName } = database;
   return listLeftoverServers(database)
-    .filter((leftover) => leftover.node !== null || hasPersisted(`${id} leftover ${leftover.id}`, debounceMs.leftover))
+    .filter(
+      (leftover) => leftover.node !== null || hasPersisted(`${id} leftover ${leftover.id}`, debounceMs.leftoverVote),
+    )
     .map((leftover) => ({
       code: 'replica/leftover',
-      message: `${short} still counts the vote of ${formatLeftoverName(leftover)} (${leftover.id}), so it can lose fewer nodes.`,
-      ...kickAdvice(formatAppctlCommand(server, 'cluster/kick', leftover.id), leader),
+      message: `${databaseName} still counts the vote of ${formatLeftoverName(leftover)} (${leftover.id}), so it can lose fewer nodes.`,
+      ...adviseKick(formatAppctlCommand(server, 'cluster/kick', leftover.id), leader),
       database: id,
     }));
 }
@@ -77,54 +81,55 @@ function leftoverWarnings(
  * - The server still uses its old database and counts itself as a voter, but the leader does not list it.
  * - The server has closed this database, but its node still votes in other databases.
  */
-function kickedWarnings(
+function warnOfKickedServers(
   { lab, database, isMember }: OvsdbWarningFacts,
   quorum: Quorum,
   hasPersisted: HasPersisted,
 ): readonly Warning[] {
-  const { id, short, replicas } = database;
-  const leadersServers = replicas.find(({ node }) => node === quorum.leader)?.servers ?? [];
-  if (leadersServers.length === 0) return [];
-  const warning = (node: string, detail: string): Warning => ({
+  const { id, short: databaseName, replicas } = database;
+  const serversListedByLeader = replicas.find(({ node }) => node === quorum.leader)?.servers ?? [];
+  if (serversListedByLeader.length === 0) return [];
+  const buildWarning = (node: string, detail: string): Warning => ({
     code: 'replica/kicked',
-    message: `${node} was removed from ${short}, but ${detail}.`,
+    message: `${node} was removed from ${databaseName}, but ${detail}.`,
     ...advise(lab, `Replace ${node}`, { do: 'replace-member', node }),
     node,
     database: id,
   });
+  const isMicroOvnDatabase = id === 'cluster';
+  const kickedDebounceMs = isMicroOvnDatabase ? debounceMs.kickedFromMicroOvn : debounceMs.kickedFromOvn;
   const stillVoting = replicas
     .filter((replica) => replica.answers && replica.votes === true && replica.kind !== 'joining')
     .filter(({ connected, serverId }) => connected === false && serverId !== null)
-    .filter(({ serverId }) => !leadersServers.some((server) => server.id === serverId))
-    .filter(({ node }) =>
-      hasPersisted(`${id} kicked ${node}`, id === 'cluster' ? debounceMs.kicked : debounceMs.unlisted),
-    )
-    .map(({ node }) => warning(node, 'its server still runs with the old database and keeps asking for votes'));
+    .filter(({ serverId }) => !serversListedByLeader.some((server) => server.id === serverId))
+    .filter(({ node }) => hasPersisted(`${id} kicked ${node}`, kickedDebounceMs))
+    .map(({ node }) => buildWarning(node, 'its server still runs with the old database and keeps asking for votes'));
+  const hasClosedDatabase = ({ kind, answers, status }: Replica) => kind === 'none' && answers && status !== null;
   const partlyRemoved = replicas
-    .filter(({ node, kind, answers, status }) => kind === 'none' && answers && status !== null && isMember?.(node))
+    .filter((replica) => hasClosedDatabase(replica) && isMember?.(replica.node))
     // A removal takes a node out of one database after the other. So mark the warning as `unfinished`, which hides it
     // while the cluster is being formed.
-    .map(({ node }) => ({ ...warning(node, 'not from the other databases'), unfinished: true as const }));
+    .map(({ node }) => ({ ...buildWarning(node, 'not from the other databases'), unfinished: true as const }));
   return [...stillVoting, ...partlyRemoved];
 }
 
 /** Returns a warning for each voter that persistently cannot connect to another voter. */
-function brokenConnectionWarnings(
+function warnOfBrokenConnections(
   { database }: OvsdbWarningFacts,
   quorum: Quorum,
   hasPersisted: HasPersisted,
 ): readonly Warning[] {
-  const { id, short, replicas } = database;
+  const { id, short: databaseName, replicas } = database;
   const voting = new Set(quorum.voting);
   return replicas
     .filter((replica) => replica.answers && voting.has(replica.node))
     .flatMap((replica) =>
-      brokenPeers(replica)
+      listUnreachablePeers(replica)
         .filter((peer) => voting.has(peer))
-        .filter((peer) => hasPersisted(`${id} ${replica.node} ${peer}`, debounceMs.broken))
+        .filter((peer) => hasPersisted(`${id} ${replica.node} ${peer}`, debounceMs.brokenConnection))
         .map((peer) => ({
           code: 'replica/half-connected',
-          message: `${replica.node} cannot connect to ${peer} for ${short}, although both respond.`,
+          message: `${replica.node} cannot connect to ${peer} for ${databaseName}, although both respond.`,
           ...unknownCause(),
           node: replica.node,
           peers: [peer],
@@ -133,17 +138,17 @@ function brokenConnectionWarnings(
     );
 }
 
-function kickAdvice(command: string, leader: string | null): Advice {
+function adviseKick(command: string, leader: string | null): Advice {
   if (leader === null) return { fix: `Remove it, on the next leader: \`${command}\`` };
   return { fix: `Remove it, on ${leader}: \`${command}\``, remedies: [{ do: 'type', node: leader, command }] };
 }
 
 /** Returns the warning about a lost quorum. It is marked as unfinished if all missing voters are only just joining. */
-function noQuorumWarnings(database: DatabaseView, quorum: Quorum): readonly Warning[] {
-  const { state, answering, voters, needed } = quorum;
+function warnOfLostQuorum(database: DatabaseView, quorum: Quorum): readonly Warning[] {
+  const { state, answering: respondingCount, voters, needed } = quorum;
   if (state !== 'lost') return [];
-  const { id, short } = database;
-  const verb = answering === 1 ? 'responds' : 'respond';
+  const { id, short: databaseName } = database;
+  const verb = respondingCount === 1 ? 'responds' : 'respond';
   const fix = describeMissingVoterRepairs(database, quorum);
   // A growing cluster can briefly seem to lack a quorum: the leader counts a new server a moment before that server has
   // joined, or has responded to Quorate.
@@ -157,7 +162,7 @@ function noQuorumWarnings(database: DatabaseView, quorum: Quorum): readonly Warn
   return [
     {
       code: 'database/no-quorum',
-      message: `${short} has no quorum. ${answering} of ${voters} ${verb}, ${needed} are needed. Writes fail; existing network flows keep working.`,
+      message: `${databaseName} has no quorum. ${respondingCount} of ${voters} ${verb}, ${needed} are needed. Writes fail; existing network flows keep working.`,
       ...(fix === '' ? {} : { fix }),
       ...(isGrowing ? { unfinished: true } : {}),
       database: id,
@@ -165,12 +170,15 @@ function noQuorumWarnings(database: DatabaseView, quorum: Quorum): readonly Warn
   ];
 }
 
-function evenVoterWarnings({ id, short }: DatabaseView, { state, voters }: Quorum): readonly Warning[] {
+function warnOfEvenVoterCount(
+  { id, short: databaseName }: DatabaseView,
+  { state, voters }: Quorum,
+): readonly Warning[] {
   if (state === 'unknown' || voters === 0 || voters % 2 === 1) return [];
   return [
     {
       code: 'database/even-voters',
-      message: `${short} has ${voters} voters and can lose ${voters / 2 - 1}, the same as with ${voters - 1}. An even number adds no fault tolerance.`,
+      message: `${databaseName} has ${voters} voters and can lose ${voters / 2 - 1}, the same as with ${voters - 1}. An even number adds no fault tolerance.`,
       fix: 'Add a node, or remove one.',
       database: id,
     },
@@ -178,7 +186,7 @@ function evenVoterWarnings({ id, short }: DatabaseView, { state, voters }: Quoru
 }
 
 /** Lists the nodes to which a replica has a broken connection. */
-function brokenPeers({ connections, servers }: Replica): readonly string[] {
+function listUnreachablePeers({ connections, servers }: Replica): readonly string[] {
   // A broken connection is printed as `(->03a5)`, where `03a5` is the id of the other server.
   const brokenServerIds = connections
     .filter((token) => token.startsWith('('))

@@ -12,10 +12,10 @@ import type { Observations } from '../../../../core/observers/observer.ts';
 
 /**
  * Wraps the observer of a Pacemaker lab to probe the only address that clients know: the virtual one, or that of the
- * load balancer. It wraps all other observers, so that no probe runs during an outage that one of them explains.
+ * load balancer. It is the outermost observer, so that no probe runs during an outage that an inner one explains.
  */
-export function watchPacemakerClients(lab: ObservedLab, behind: OpenWatch): ProductWatch {
-  const observe = lab.nestWatch(behind);
+export function watchPacemakerClients(lab: ObservedLab, openInnerWatch: OpenWatch): ProductWatch {
+  const observeInner = lab.nestWatch(openInnerWatch);
   const settings = getPacemakerSettings(lab.request);
   const probes = new Map<string, (database: DatabaseView) => ProbedDatabase>(
     ovnSources.databases.map((database) => {
@@ -24,11 +24,10 @@ export function watchPacemakerClients(lab: ObservedLab, behind: OpenWatch): Prod
       const probe = probeClients(lab, {
         ...createOvsdbProbe(lab, database, { getTls: (node) => (usesTls ? getPacemakerTlsFiles(node) : null) }),
         getAddress: ({ node }, acceptsWrites) => {
-          // Only the server that accepts writes is behind the shared address, so other servers get no address. `mgmt`
-          // is the first three bytes of the management network.
-          const mgmt = findNodeAddress(lab.nodes.findByName(node), 'mgmt')?.replace(/\.\d+$/, '');
-          return acceptsWrites && mgmt !== undefined
-            ? formatMasterRemotes(getMasterIp({ mgmt, underlay: '' }, settings), settings)[id]
+          // Only the server that accepts writes is behind the shared address, so other servers get no address.
+          const mgmtSubnetPrefix = findNodeAddress(lab.nodes.findByName(node), 'mgmt')?.replace(/\.\d+$/, '');
+          return acceptsWrites && mgmtSubnetPrefix !== undefined
+            ? formatMasterRemotes(getMasterIp({ mgmt: mgmtSubnetPrefix, underlay: '' }, settings), settings)[id]
             : null;
         },
       });
@@ -38,7 +37,7 @@ export function watchPacemakerClients(lab: ObservedLab, behind: OpenWatch): Prod
   const probeDatabase = (database: DatabaseView) => probes.get(database.id)?.(database) ?? { database, warnings: [] };
   return {
     current: () => {
-      const observations = observe();
+      const observations = observeInner();
       const probeResults = observations.databases.map(probeDatabase);
       return {
         ...observations,
@@ -50,17 +49,17 @@ export function watchPacemakerClients(lab: ObservedLab, behind: OpenWatch): Prod
 }
 
 /**
- * Marks as unfinished the warnings about parts that a run has yet to start, so that they are hidden while it runs. A
- * new cluster has no quorum, then no promoted server, then no address. The chassis of a node is started last, when all
- * of that works.
+ * Marks as `unfinished` the warnings about parts that a run has yet to start, so that they are hidden during that run.
+ * These are the warnings about nodes that are not completely set up, and all warnings of a new cluster. A cluster is
+ * new until its first chassis runs, which is started last.
  */
 export function markFormingWarnings({
   warnings,
-  unfinished = new Set(),
+  unfinished: unfinishedNodes = new Set(),
   services,
 }: Pick<Observations, 'warnings' | 'unfinished' | 'services'>): readonly Warning[] {
-  const isNewCluster = unfinished.size > 0 && ![...services.values()].flat().includes('chassis');
+  const isNewCluster = unfinishedNodes.size > 0 && ![...services.values()].flat().includes('chassis');
   return warnings.map((warning) =>
-    isNewCluster || unfinished.has(warning.node ?? '') ? { ...warning, unfinished: true } : warning,
+    isNewCluster || unfinishedNodes.has(warning.node ?? '') ? { ...warning, unfinished: true } : warning,
   );
 }

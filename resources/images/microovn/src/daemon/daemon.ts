@@ -39,10 +39,10 @@ export class Daemon {
   async start(): Promise<void> {
     makeFolders(this.paths);
     keepLogsSmall(this.paths.logs);
-    await rollBackUnfinished(this.paths, this.#settings());
+    await rollBackUnfinished(this.paths, this.#getMemberSettings());
     const identity = loadIdentity(this.paths);
     if (identity !== null) {
-      const member = new NodeMember(this.paths, identity, this.#settings());
+      const member = new NodeMember(this.paths, identity, this.#getMemberSettings());
       this.#member = member;
       await member.listen();
       void member.announce().catch((error: unknown) => writeDaemonLog(`announce: ${describeThrownValue(error)}`));
@@ -72,15 +72,16 @@ export class Daemon {
   }
 
   /**
-   * Reports the state of the cluster database. Without a connection (`snapshot` is null), it is `starting` for the
-   * daemon's first 10 seconds, and then `offline`.
+   * Reports the state of the cluster database. Without a connection to it, the state is `starting` for the daemon's
+   * first 10 seconds, and then `offline`.
    */
   getReadiness(): ReadyResponse {
     const member = this.#member;
     if (member === null) return { database: 'uninitialised', name: null, address: null };
     const hasJustStarted = Date.now() - this.#startedAt < 10_000;
     const stateWithoutConnection = hasJustStarted ? 'starting' : 'offline';
-    const database = member.database.snapshot !== null ? 'online' : stateWithoutConnection;
+    const isConnected = member.database.snapshot !== null;
+    const database = isConnected ? 'online' : stateWithoutConnection;
     return { database, name: member.identity.name, address: member.identity.address };
   }
 
@@ -93,7 +94,7 @@ export class Daemon {
       throw new DaemonApiError(503, 'Unable to initialize cluster: Database is online');
     this.#isBusy = true;
     try {
-      const settings = this.#settings();
+      const settings = this.#getMemberSettings();
       const member =
         request.action === 'bootstrap'
           ? await bootstrapMicroOvnCluster(this.paths, request, settings)
@@ -130,14 +131,11 @@ export class Daemon {
     this.#member?.close();
   }
 
-  #settings() {
+  #getMemberSettings() {
     return { electionTimer: this.electionTimer, onRemoved: () => this.resetAndExit() };
   }
 
-  /**
-   * Serves the REST interface on the control socket, and at `TYPED_COMMAND_PATH` whole `microovn` command lines that
-   * users type.
-   */
+  /** Serves the control socket: the REST interface, and whole `microovn` command lines at `TYPED_COMMAND_PATH`. */
   async #serveControlSocket(): Promise<void> {
     rmSync(this.paths.control, { force: true });
     const routes = createControlHandlers(this) as unknown as Readonly<Record<string, RestHandler>>;

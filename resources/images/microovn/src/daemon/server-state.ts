@@ -13,18 +13,18 @@ export type ServerState = 'connected' | 'disconnected' | 'gone';
 
 /**
  * Reads the state of an ovsdb-server (`_Server.Database`, ovsdb-server(5)).
- * @param waitMs how long the server may wait for a majority before it responds
+ * @param majorityWaitMs how long the server may wait for a majority before it responds
  * @throws Error if it does not respond
  */
-export async function readServerState(socketPath: string, database: string, waitMs = 0): Promise<ServerState> {
+export async function readServerState(socketPath: string, database: string, majorityWaitMs = 0): Promise<ServerState> {
   const session = new JsonRpcSession(database, toTextStream(await connectUnix(socketPath, 1000)), nodeTimers);
   try {
     const databaseRow = { table: 'Database', where: [['name', '==', database]], columns: ['connected'] };
-    if (waitMs > 0) {
+    if (majorityWaitMs > 0) {
       // Without this, a server disconnects its clients when it joins (ovsdb-server(7)).
       await session.call('set_db_change_aware', [true], 2000);
-      const wait = { op: 'wait', ...databaseRow, until: '==', rows: [{ connected: true }], timeout: waitMs };
-      await session.call('transact', ['_Server', wait], waitMs + 2000);
+      const wait = { op: 'wait', ...databaseRow, until: '==', rows: [{ connected: true }], timeout: majorityWaitMs };
+      await session.call('transact', ['_Server', wait], majorityWaitMs + 2000);
     }
     const response = await session.call('transact', ['_Server', { op: 'select', ...databaseRow }], 2000);
     const row = (response as readonly { rows?: readonly { connected?: Json }[] }[])[0]?.rows?.[0];
@@ -35,10 +35,10 @@ export async function readServerState(socketPath: string, database: string, wait
   }
 }
 
-/** How long a server can wait for a majority before it responds, in ms. This saves repeated requests. */
+/** How long a query lets the server wait for a majority. Waiting in the server saves repeated queries. */
 const MAJORITY_WAIT_MS = 250;
 
-/** Waits until a server has this state. */
+/** Waits until a server has this state. An error only fails one poll, and explains the timeout if it was the last. */
 export async function waitForServerState(socketPath: string, database: string, state: ServerState, timeoutMs: number) {
   const missingSocketError = new Error(`there is no socket ${socketPath}`);
   await pollUntil(`${database} to be ${state}`, timeoutMs, async () => {
@@ -50,7 +50,7 @@ export async function waitForServerState(socketPath: string, database: string, s
   });
 }
 
-/** Control and client socket of an ovsdb-server. */
+/** The paths of an ovsdb-server's sockets. */
 export interface ServerSockets {
   readonly control: string;
   readonly socket: string;
@@ -82,10 +82,10 @@ export async function leaveRaft(
  * Makes a leader step down. OVSDB offers this command only for tests, so callers must tolerate its failure. It only
  * makes leaving faster.
  */
-async function stepDown(control: string, database: string): Promise<void> {
-  await unixctl(control, 'cluster/failure-test', ['transfer-leadership']);
+async function stepDown(controlSocket: string, database: string): Promise<void> {
+  await unixctl(controlSocket, 'cluster/failure-test', ['transfer-leadership']);
   await pollUntil('another leader', STEP_DOWN_TIMEOUT_MS, async () => {
-    const leader = parseLeader(await unixctl(control, 'cluster/status', [database]));
+    const leader = parseLeader(await unixctl(controlSocket, 'cluster/status', [database]));
     return leader === 'self' || leader === 'unknown' ? null : true;
   });
 }

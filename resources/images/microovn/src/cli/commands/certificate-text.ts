@@ -2,7 +2,7 @@ import type { CaResult, CertificateName, MemberCertificates, PkiFile, ReissueRes
 import { formatGoTime } from '../go-text.ts';
 import { compareNatural } from '../natural-order.ts';
 
-/** The service certificates in the order of the lists, with the titles of their sections. */
+/** The certificates of the services in the order in which they are listed, with the titles of their sections. */
 export const certificateTitles: readonly { readonly name: CertificateName; readonly title: string }[] = [
   { name: 'ovnnb', title: 'OVN Northbound Database' },
   { name: 'ovnsb', title: 'OVN Southbound Database' },
@@ -16,17 +16,17 @@ export function formatCertificatesText({ ca, services }: MemberCertificates): st
   const sections = certificateTitles.map(({ name, title }) => {
     const service = services[name];
     if (service === null) return `[${title}]\nNot present.\n`;
-    return `[${title}]\n${fileLine(service.cert)}${expirationLine(service.expires)}${fileLine(service.key)}`;
+    return `[${title}]\n${formatFileLine(service.cert)}${formatExpirationLine(service.expires)}${formatFileLine(service.key)}`;
   });
-  const authority = `[OVN CA]\n${fileLine(ca.cert)}${expirationLine(ca.expires)}Auto-renew: ${String(ca.autoRenew)}\n`;
-  return [authority, ...sections].join('\n');
+  const caSection = `[OVN CA]\n${formatFileLine(ca.cert)}${formatExpirationLine(ca.expires)}Auto-renew: ${String(ca.autoRenew)}\n`;
+  return [caSection, ...sections].join('\n');
 }
 
-function fileLine({ path, present }: PkiFile): string {
+function formatFileLine({ path, present }: PkiFile): string {
   return `${path} (${present ? 'OK: Present' : 'Error: Missing file'})\n`;
 }
 
-function expirationLine(expires: number | null): string {
+function formatExpirationLine(expires: number | null): string {
   return `expiration date: ${formatGoTime(expires)}\n`;
 }
 
@@ -52,9 +52,9 @@ export function formatCertificatesJson({ ca, services }: MemberCertificates): st
 
 /** Formats the output of `certificates reissue`. */
 export function formatReissueResult({ reissued, failed }: ReissueResult): string {
-  const names = (list: readonly string[]) => list.map((name) => `${name}\n`).join('');
-  const success = `Local certificates reissued successfully:\n${reissued.length === 0 ? 'None\n' : names(reissued)}`;
-  return failed.length === 0 ? success : `${success}\nLocal certificates reissue failed:\n${names(failed)}`;
+  const formatNames = (names: readonly string[]) => names.map((name) => `${name}\n`).join('');
+  const success = `Local certificates reissued successfully:\n${reissued.length === 0 ? 'None\n' : formatNames(reissued)}`;
+  return failed.length === 0 ? success : `${success}\nLocal certificates reissue failed:\n${formatNames(failed)}`;
 }
 
 /** Formats the output of `certificates regenerate-ca` and `set-ca`. */
@@ -69,6 +69,6 @@ export function formatCaResult({ issued, hosts, errors }: CaResult): string {
   const text = `New CA certificate: Issued\n\nService certificate re-issued for following services:\n${blocks.join('\n')}`;
   const hasFailures = errors.length > 0 || hosts.some(({ services }) => services.some(({ success }) => !success));
   if (!hasFailures) return text;
-  const list = errors.length === 0 ? '' : `\n[Errors]\n${errors.map((error) => `${error}\n`).join('')}`;
-  return `${text}${list}\nOn members that failed, run "microovn certificates reissue all" once the problem is fixed.\n`;
+  const errorSection = errors.length === 0 ? '' : `\n[Errors]\n${errors.map((error) => `${error}\n`).join('')}`;
+  return `${text}${errorSection}\nOn members that failed, run "microovn certificates reissue all" once the problem is fixed.\n`;
 }
