@@ -12,8 +12,8 @@ import type { Recipe } from '../core/recipes/recipe.ts';
 const folderPollIntervalMs = 5000;
 
 /**
- * Provides recipe cards, the descriptions of recipes that the app's screens and the command line show, once or as
- * subscriptions.
+ * Provides recipe cards: the descriptions of recipes that the app and the command line show. They can be fetched once
+ * or subscribed to.
  */
 export class RecipeCards {
   constructor(
@@ -25,7 +25,7 @@ export class RecipeCards {
   ) {}
 
   list(): Promise<readonly RecipeCard[]> {
-    return Promise.all(this.deps.recipes.values().map((recipe) => this.#card(recipe)));
+    return Promise.all(this.deps.recipes.values().map((recipe) => this.#buildCardWithVersion(recipe)));
   }
 
   /**
@@ -44,38 +44,38 @@ export class RecipeCards {
     }
     const changeSinceDeploy = recipes.describeChangeSinceDeploy(recipe);
     return {
-      card: await this.#card(recipe),
+      card: await this.#buildCardWithVersion(recipe),
       ...(changeSinceDeploy === undefined ? {} : { changed: changeSinceDeploy }),
     };
   }
 
-  /** Pushes the result of {@link list} now and after each change. @returns a function that unsubscribes */
-  watchList(push: (cards: readonly RecipeCard[]) => void, end: (error: WireError) => void): () => void {
-    const cards = new LatestValue(() => this.list(), push, end);
-    const stop = this.deps.recipes.onChange(cards.update);
+  /** Passes the result of {@link list} to `onValue` now and after each change. @returns a function that unsubscribes */
+  watchList(onValue: (cards: readonly RecipeCard[]) => void, onFailure: (error: WireError) => void): () => void {
+    const cards = new LatestValue(() => this.list(), onValue, onFailure);
+    const unsubscribe = this.deps.recipes.onChange(cards.update);
     return () => {
-      stop();
+      unsubscribe();
       cards.close();
     };
   }
 
   /**
-   * Pushes the result of {@link getLabRecipe} now and after each change. It is read again when the recipe store
-   * changes, when a new lab takes the name, and every few seconds if the recipe comes from a folder, whose files the
-   * user can edit.
+   * Passes the result of {@link getLabRecipe} to `onValue` now and after each change. It is read again when the recipe
+   * store changes and when a new lab takes the name. A recipe from a folder is also polled, since the user can edit its
+   * files.
    * @returns a function that unsubscribes
    */
-  watchLab(lab: string, push: (recipe: LabRecipe) => void, end: (error: WireError) => void): () => void {
-    let timer: NodeJS.Timeout | undefined;
-    const pushAndPollFolder = (value: LabRecipe) => {
-      clearInterval(timer);
-      if (value.card?.version?.folder !== undefined)
-        timer = setInterval(latestRecipe.update, folderPollIntervalMs).unref();
-      push(value);
+  watchLab(lab: string, onValue: (recipe: LabRecipe) => void, onFailure: (error: WireError) => void): () => void {
+    let folderPollTimer: NodeJS.Timeout | undefined;
+    const publishAndPollFolder = (value: LabRecipe) => {
+      clearInterval(folderPollTimer);
+      const isFromFolder = value.card?.version?.folder !== undefined;
+      if (isFromFolder) folderPollTimer = setInterval(latestRecipe.update, folderPollIntervalMs).unref();
+      onValue(value);
     };
-    const latestRecipe = new LatestValue(() => this.getLabRecipe(lab), pushAndPollFolder, end);
+    const latestRecipe = new LatestValue(() => this.getLabRecipe(lab), publishAndPollFolder, onFailure);
     let lastCreatedAt: number | null | undefined;
-    const stops = [
+    const unsubscribers = [
       this.deps.recipes.onChange(latestRecipe.update),
       // A new lab with the same name may use another version of the recipe.
       this.deps.labs.watchList((labs) => {
@@ -85,13 +85,13 @@ export class RecipeCards {
       }),
     ];
     return () => {
-      for (const stop of stops) stop();
-      clearInterval(timer);
+      for (const unsubscribe of unsubscribers) unsubscribe();
+      clearInterval(folderPollTimer);
       latestRecipe.close();
     };
   }
 
-  async #card(recipe: Recipe): Promise<RecipeCard> {
+  async #buildCardWithVersion(recipe: Recipe): Promise<RecipeCard> {
     const version = this.deps.recipes.describeVersion(recipe);
     const card = await buildRecipeCard(recipe, this.deps.images.state(recipe.image));
     return version === undefined ? card : { ...card, version };
@@ -99,13 +99,14 @@ export class RecipeCards {
 }
 
 /**
- * Builds the card of a recipe: its description, whether it supports drills (it has a canary) and loading data, and the
- * state of its image. That state is `unknown` while there is no engine.
+ * Builds the card of a recipe: its description, whether it supports drills and loading data, and the state of its
+ * image. That state is `unknown` while there is no engine.
  */
 export async function buildRecipeCard(
   { info, canary, data }: Recipe,
-  state: ReturnType<Images['state']>,
+  imageState: ReturnType<Images['state']>,
 ): Promise<RecipeCard> {
+  // A drill needs a canary.
   const drillFields = canary === undefined ? {} : { drills: { database: canary.database } };
   const dataFields = data === undefined ? {} : ({ loadsData: true, addsData: data.accepts.includes('add') } as const);
   return {
@@ -113,13 +114,13 @@ export async function buildRecipeCard(
     ...getRecipeListing(info.kind),
     ...drillFields,
     ...dataFields,
-    image: await state.catch(() => 'unknown' as const),
+    image: await imageState.catch(() => 'unknown' as const),
   };
 }
 
 /**
- * Reads a value at once and after each `update`, and pushes it if it has changed. The results of superseded reads are
- * dropped. Only a failure before the first value ends the subscription.
+ * Reads a value at once and on each `refresh`, and passes it to `onValue` if it has changed. The results of superseded
+ * reads are dropped. A failure is only passed to `onFailure` if there has been no value yet.
  */
 class LatestValue<T> {
   #latestReadId = 0;
@@ -127,27 +128,27 @@ class LatestValue<T> {
 
   constructor(
     private readonly read: () => Promise<T>,
-    private readonly push: (value: T) => void,
-    private readonly end: (error: WireError) => void,
+    private readonly onValue: (value: T) => void,
+    private readonly onFailure: (error: WireError) => void,
   ) {
     this.update();
   }
 
   readonly update = (): void => {
     const readId = ++this.#latestReadId;
-    const pushIfChanged = (value: T) => {
-      const text = JSON.stringify(value);
-      if (readId !== this.#latestReadId || text === this.#lastJson) return;
-      this.#lastJson = text;
-      this.push(value);
+    const publishIfChanged = (value: T) => {
+      const json = JSON.stringify(value);
+      if (readId !== this.#latestReadId || json === this.#lastJson) return;
+      this.#lastJson = json;
+      this.onValue(value);
     };
-    // Ignore a failure after the first value: a lab is briefly gone while it is replaced, and so is an engine that
+    // Ignore a failure after the first value: a lab is briefly unavailable while it is replaced, or while the engine
     // restarts.
-    const fail = (error: unknown) => {
-      const hasPushedValue = this.#lastJson !== null;
-      if (readId === this.#latestReadId && !hasPushedValue) this.end(toWireError(error));
+    const handleReadError = (error: unknown) => {
+      const hasPublishedValue = this.#lastJson !== null;
+      if (readId === this.#latestReadId && !hasPublishedValue) this.onFailure(toWireError(error));
     };
-    Promise.resolve().then(this.read).then(pushIfChanged, fail);
+    Promise.resolve().then(this.read).then(publishIfChanged, handleReadError);
   };
 
   close(): void {

@@ -27,33 +27,38 @@
   }
   let { view, challenge }: Props = $props();
 
-  const text = words.challenge;
+  const challengeWords = words.challenge;
   const labTasks = new LabTasks(getShell());
-  const titles = {
-    starting: text.starting,
-    failed: text.failed,
-    running: text.find,
-    solved: text.solved,
-    'given-up': text.givenUp,
+  const titleByState = {
+    starting: challengeWords.starting,
+    failed: challengeWords.failed,
+    running: challengeWords.find,
+    solved: challengeWords.solved,
+    'given-up': challengeWords.givenUp,
   };
   let body = $state<HTMLElement | null>(null);
   const isBusy = $derived(challenge.busy !== null);
+  /** Whether the challenge was solved or given up. The pane then explains the fault and its repair. */
+  const hasEnded = $derived(view.ending !== null);
   const progressText = $derived.by(() => {
-    if (view.state === 'starting') return text.staging;
-    return challenge.busy === 'challenge.check' ? text.checking : null;
+    if (view.state === 'starting') return challengeWords.staging;
+    return challenge.busy === 'challenge.check' ? challengeWords.checking : null;
   });
-  /** The hints to show. The repair hint is omitted once the debriefing (`view.ending`) shows the repair. */
-  const hints = $derived(
-    view.state === 'solved' ? [] : view.hints.filter(({ kind }) => view.ending === null || kind !== 'repair'),
+  /**
+   * The hints to show: none once the challenge is solved. The repair hint is omitted once the explanation at the end
+   * shows the repair.
+   */
+  const visibleHints = $derived(
+    view.state === 'solved' ? [] : view.hints.filter(({ kind }) => !hasEnded || kind !== 'repair'),
   );
   const menuItems = $derived([
     {
       id: 'again',
-      title: text.again,
+      title: challengeWords.again,
       disabled: isBusy || view.state === 'starting',
       run: () => void challenge.restart(),
     },
-    { id: 'destroy', title: text.destroy, run: () => void labTasks.destroy(view.lab) },
+    { id: 'destroy', title: challengeWords.destroy, run: () => void labTasks.destroy(view.lab) },
   ]);
 
   async function showNextHint(): Promise<void> {
@@ -71,32 +76,32 @@
 {#snippet failure()}{#if challenge.error !== null}<Failure error={challenge.error} />{/if}{/snippet}
 
 <PaneFrame
-  name={text.pane}
+  name={challengeWords.pane}
   region="challenge"
-  overline={text.place(view.level, view.seed)}
-  title={titles[view.state]}
+  overline={challengeWords.place(view.level, view.seed)}
+  title={titleByState[view.state]}
   busyText={progressText}
   failure={challenge.error === null ? null : failure}
   bind:body
 >
   {#snippet headerButtons()}
-    <Menu items={menuItems} name={words.common.more(text.pane.toLowerCase())}>
+    <Menu items={menuItems} name={words.common.more(challengeWords.pane.toLowerCase())}>
       {#snippet trigger()}<Icon icon={Ellipsis} />{/snippet}
     </Menu>
   {/snippet}
 
   {#if view.error !== null}<Failure error={view.error} />{/if}
   {#if view.report !== ''}
-    <Part title={text.reported}><blockquote><RichText text={view.report} /></blockquote></Part>
+    <Part title={challengeWords.reported}><blockquote><RichText text={view.report} /></blockquote></Part>
     <Goals goals={view.goals} checkedAt={view.checkedAt} />
   {/if}
   <!-- The challenge cannot be solved any more if its setup failed, or if the user has erased the data. -->
   {#if view.state === 'failed' || hasErased(view.goals)}
-    <div><Button disabled={isBusy} onclick={() => void challenge.restart()}>{text.again}</Button></div>
+    <div><Button disabled={isBusy} onclick={() => void challenge.restart()}>{challengeWords.again}</Button></div>
   {/if}
   {#if view.ending !== null}<Ending causes={view.ending.causes} typed={view.ending.typed} />{/if}
-  {#each hints as { kind, lines } (kind)}
-    <Part title={text.hints[kind]}>
+  {#each visibleHints as { kind, lines } (kind)}
+    <Part title={challengeWords.hints[kind]}>
       {#if kind === 'repair'}<Repair commands={lines} />
       {:else}{#each lines as line, index (index)}<p><RichText text={line} /></p>{/each}{/if}
     </Part>
@@ -104,18 +109,18 @@
 
   {#snippet footer()}
     {#if view.state === 'running'}
-      <Button kind="quiet" disabled={isBusy} onclick={() => void challenge.giveUp()}>{text.giveUp}</Button>
+      <Button kind="quiet" disabled={isBusy} onclick={() => void challenge.giveUp()}>{challengeWords.giveUp}</Button>
       {#if view.hints.length < hintKinds.length}
         <Button busy={challenge.busy === 'challenge.hint'} onclick={() => void showNextHint()}>
-          {text.hint(view.hints.length, hintKinds.length)}
+          {challengeWords.hint(view.hints.length, hintKinds.length)}
         </Button>
       {/if}
     {:else if view.state !== 'starting'}
-      <Button disabled={isBusy} onclick={() => void challenge.call('challenge.close')}>{text.keepLab}</Button>
+      <Button disabled={isBusy} onclick={() => void challenge.call('challenge.close')}>{challengeWords.keepLab}</Button>
     {/if}
     <span class="right">
       {#if view.state === 'solved' || view.state === 'failed'}
-        <Button kind="danger" onclick={() => void labTasks.destroy(view.lab)}>{text.destroy}</Button>
+        <Button kind="danger" onclick={() => void labTasks.destroy(view.lab)}>{challengeWords.destroy}</Button>
       {:else}
         <Button
           kind="primary"
@@ -123,7 +128,7 @@
           busy={challenge.busy === 'challenge.check'}
           onclick={() => void check()}
         >
-          {text.check}
+          {challengeWords.check}
         </Button>
       {/if}
     </span>

@@ -16,9 +16,12 @@ export interface Snapshot {
   readonly bytes: number | null;
   /** False if taking the snapshot was interrupted. Then it cannot be restored. */
   readonly complete: boolean;
-  /** Set while a restore to it is running, or after one was interrupted. */
+  /** Set while it is being restored, or after a restore of it was interrupted. */
   readonly restoring?: true;
-  /** Set if a proof took it, and is running or was interrupted. `finish` restores and removes it. */
+  /**
+   * Set if a proof that is still running or was interrupted took this snapshot. `quorate finish` restores and removes
+   * it.
+   */
   readonly proof?: true;
 }
 
@@ -40,7 +43,10 @@ export const restoreSnapshotTitle = (lab: string, name: string): string => `Rest
 /** Title of the run that completes an interrupted restore. */
 export const finishRestoreTitle = (lab: string, name: string): string => `Finish restoring ${lab} to ${name}`;
 
-/** Returns the number of the walkthrough step whose start this snapshot has saved. Null for a user's snapshot. */
+/**
+ * A walkthrough takes a snapshot at the start of a step, with a name such as `step-3-1a2b3c`. Returns the step's
+ * number, or null for any other snapshot.
+ */
 export function parseSnapshotStep(name: string): number | null {
   const step = /^step-(\d+)-[0-9a-f]{6}$/.exec(name)?.[1];
   return step === undefined ? null : Number(step);

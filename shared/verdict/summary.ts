@@ -22,6 +22,8 @@ export interface VerdictSummary {
 
 /** Returns the verdict of a lab, without the fields that only the app's status strip shows. */
 export function summariseVerdict(lab: VerdictInput): VerdictSummary {
-  const { text, detail, mark, margin, expendable, healthy } = computeVerdict(lab, 0);
+  // The current time only affects fields that are left out here.
+  const now = 0;
+  const { text, detail, mark, margin, expendable, healthy } = computeVerdict(lab, now);
   return { text, detail, mark, margin, expendable, healthy };
 }

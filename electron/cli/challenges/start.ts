@@ -13,7 +13,9 @@ export interface ChallengeOptions extends ApprovalOptions {
   readonly name?: string;
   readonly level?: ChallengeLevel;
   readonly seed?: string;
+  /** The engine target. */
   readonly on?: string;
+  /** The lab of an existing challenge, to start that challenge again. */
   readonly again?: string;
 }
 
@@ -25,33 +27,39 @@ const setUpTimeoutMs = 1_800_000;
 /**
  * Runs `quorate challenge`: deploys a lab, breaks it, and prints the problem report. If the set-up fails, the lab is
  * removed. Without arguments, lists the recipes that have challenges.
- * @param target a recipe's name, or the path of a recipe folder
+ * @param recipeArgument a recipe's name, or the path of a recipe folder
  */
 export async function runChallengeCommand(
   cli: CliContext,
-  target: string | undefined,
+  recipeArgument: string | undefined,
   options: ChallengeOptions,
 ): Promise<void> {
   const { again, name, level, seed, on } = options;
   const hasNoOptions = [again, name, level, seed, on].every((option) => option === undefined);
-  if (target === undefined && hasNoOptions) return listChallenges(cli);
-  if (target !== undefined && !isPathArgument(target) && cli.recipes.get(target) === undefined) {
-    // The name is not a recipe. The user may have typed the name of a challenge's lab instead.
-    const existingChallenge = await awaitFirstValue(cli, 'challenge', { lab: target }, { what: 'the challenge' });
+  if (recipeArgument === undefined && hasNoOptions) return listChallenges(cli);
+  const isUnknownRecipe =
+    recipeArgument !== undefined && !isPathArgument(recipeArgument) && cli.recipes.get(recipeArgument) === undefined;
+  if (isUnknownRecipe) {
+    // The user may have typed the name of a challenge's lab instead.
+    const existingChallenge = await awaitFirstValue(
+      cli,
+      'challenge',
+      { lab: recipeArgument },
+      { what: 'the challenge' },
+    );
     if (existingChallenge !== null)
-      throw new LabError('input/invalid', `${target} is the lab of a challenge, not a recipe.`, {
+      throw new LabError('input/invalid', `${recipeArgument} is the lab of a challenge, not a recipe.`, {
         field: 'recipe',
-        fix: `\`quorate challenge check ${target}\`, \`hint\` or \`give-up\`. \`quorate inspect ${target}\` repeats its report.`,
+        fix: `\`quorate challenge check ${recipeArgument}\`, \`hint\` or \`give-up\`. \`quorate inspect ${recipeArgument}\` repeats its report.`,
       });
   }
-  const { lab, runId } = await requestChallenge(cli, target, options);
-  // A failed deploy is rolled back (`keep: false`). Its events are not printed as JSON lines (`lines: false`).
+  const { lab, runId } = await requestChallenge(cli, recipeArgument, options);
   await followRun(cli, runId, { keep: false, lines: false });
   printNote(cli, 'Writing data, and breaking something.');
   const view = await waitForSetUp(cli, lab).catch(async (error: unknown) => {
-    const destroying = await cli.client.call('lab.destroy', { lab });
+    const destroyRun = await cli.client.call('lab.destroy', { lab });
     // A fresh signal lets the removal finish even after Ctrl-C.
-    await followRun({ ...cli, signal: new AbortController().signal }, destroying.runId, { keep: true, lines: false });
+    await followRun({ ...cli, signal: new AbortController().signal }, destroyRun.runId, { keep: true, lines: false });
     throw error;
   });
   printResult(cli, 'challenge', view, () => formatChallengeTask(view));
@@ -63,35 +71,47 @@ export async function runChallengeCommand(
 /**
  * Starts the deploy of a new challenge, or with `--again` restarts an existing challenge. Returns the lab and the run.
  */
-async function requestChallenge(cli: CliContext, target: string | undefined, options: ChallengeOptions) {
-  const { again, name, level, on } = options;
-  if (again !== undefined && target === undefined) {
+async function requestChallenge(cli: CliContext, recipeArgument: string | undefined, options: ChallengeOptions) {
+  const { again: labToRestart, name, level, on } = options;
+  if (labToRestart !== undefined && recipeArgument === undefined) {
     await requireEngine(cli);
-    await requireConsent(cli, options, `Start again? All data in ${again} is deleted.`, 'Nothing was destroyed.');
-    return withApproval(cli, options, () => cli.client.call('challenge.again', { lab: again }, cli.signal));
+    await requireConsent(
+      cli,
+      options,
+      `Start again? All data in ${labToRestart} is deleted.`,
+      'Nothing was destroyed.',
+    );
+    return withApproval(cli, options, () => cli.client.call('challenge.again', { lab: labToRestart }, cli.signal));
   }
-  if (target === undefined || again !== undefined)
+  if (recipeArgument === undefined || labToRestart !== undefined)
     throw new LabError('input/invalid', 'Name either a recipe, or a lab with `--again`.', {
       field: 'recipe',
       fix: '`quorate challenge` lists the recipes.',
     });
   const seed = options.seed === undefined ? undefined : parseOptionAmount('seed', options.seed, seedLimits);
-  // Wait until the backend has searched for an engine.
+  // This call returns once the backend has finished searching for an engine.
   await cli.client.call('engine.look', {});
-  const review = isPathArgument(target) ? await reviewRecipeFolder(cli, target) : null;
-  const recipe = review === null ? { recipe: target } : { recipe: review.name, recipeVersion: review.hash };
-  const request = { ...recipe, level, seed, ...(name !== undefined && { name }), ...(on !== undefined && { on }) };
+  const review = isPathArgument(recipeArgument) ? await reviewRecipeFolder(cli, recipeArgument) : null;
+  const recipeFields =
+    review === null ? { recipe: recipeArgument } : { recipe: review.name, recipeVersion: review.hash };
+  const request = {
+    ...recipeFields,
+    level,
+    seed,
+    ...(name !== undefined && { name }),
+    ...(on !== undefined && { on }),
+  };
   return withApproval(cli, options, () => cli.client.call('challenge.start', request));
 }
 
 /** Waits until the challenge has been set up. @throws LabError 'command/failed' if the set-up failed */
 async function waitForSetUp(cli: CliContext, lab: string): Promise<ChallengeView> {
-  const fits = (view: ChallengeView | null) => view?.state !== 'starting';
+  const isSetUpOver = (view: ChallengeView | null) => view?.state !== 'starting';
   const view = await awaitFirstValue(
     cli,
     'challenge',
     { lab },
-    { what: 'the trouble', timeout: setUpTimeoutMs, accepts: fits },
+    { what: 'the trouble', timeout: setUpTimeoutMs, accepts: isSetUpOver },
   );
   if (view !== null && view.error === null) return view;
   throw new LabError('command/failed', 'The challenge could not be set up, so its lab was removed.', {
@@ -100,11 +120,14 @@ async function waitForSetUp(cli: CliContext, lab: string): Promise<ChallengeView
 }
 
 async function listChallenges(cli: CliContext): Promise<void> {
-  const offers = (await cli.client.call('challenge.list', {})).map(({ recipe, counts }) => ({ recipe, ...counts }));
-  printResult(cli, 'challenges', offers, () =>
+  const countsByRecipe = (await cli.client.call('challenge.list', {})).map(({ recipe, counts }) => ({
+    recipe,
+    ...counts,
+  }));
+  printResult(cli, 'challenges', countsByRecipe, () =>
     formatTable([
       ['RECIPE', 'EASY', 'MEDIUM', 'HARD'],
-      ...offers.map(({ recipe, easy, medium, hard }) => [recipe, ...[easy, medium, hard].map(String)]),
+      ...countsByRecipe.map(({ recipe, easy, medium, hard }) => [recipe, ...[easy, medium, hard].map(String)]),
     ]),
   );
 }

@@ -9,7 +9,7 @@ export const dataFileKeys: JsonKeys<Json.DataFile, Json.DataFile> = {
   file: 'text',
   database: 'text',
   format: 'text',
-  has: [countKeys],
+  has: [countKeys], // The objects in the file, counted by kind.
   leftOut: [{ what: 'text', why: 'text' }],
   notes: ['text'],
 };
@@ -17,7 +17,7 @@ export const dataFileKeys: JsonKeys<Json.DataFile, Json.DataFile> = {
 /** The keys that `quorate data load --json` prints about the loaded file, with the type of each. */
 export const loadedDataKeys: JsonKeys<Json.LoadedData, Json.LoadedData> = {
   ...dataFileKeys,
-  replaces: [countKeys],
+  replaces: [countKeys], // The objects that the lab had before the load.
   errors: [{ file: 'text', line: 'number', message: 'text', losesData: 'boolean' }],
   files: ['text'],
   earlierData: 'text',

@@ -6,15 +6,19 @@ import { canPrompt, printNote, requireConsent, type CliContext } from '../cli.ts
 import { isFolder, isPathArgument } from './recipe-path.ts';
 import { formatRecipeReview } from './review-lines.ts';
 
-/** The options with which a recipe folder is approved: `--yes`, `--allow` and `--trust`. */
+/** The options with which a recipe folder is approved. */
 export interface ApprovalOptions {
+  /** Approves without a prompt. */
   readonly yes?: true;
+  /** The privileges to grant. */
   readonly allow?: readonly string[];
+  /** Also approves later versions in the same folder that need no more privileges. */
   readonly trust?: true;
 }
 
 /**
- * Reads a recipe folder for review and prints its warnings, without running any of it.
+ * Reads a recipe folder without running any of it, and prints its warnings. Returns its *review*: its files, its
+ * privileges, and whether it is approved.
  * @param target a path, or the name of a shipped or added recipe
  * @throws LabError 'input/*' with all its validation errors
  */
@@ -24,10 +28,7 @@ export async function reviewRecipeFolder(cli: CliContext, target: string): Promi
   return fetchReview(cli, isRecipeName ? { name: target } : { path: resolve(target) });
 }
 
-/**
- * Requests the review of a recipe folder: its files, privileges and approval. Prints its warnings, and throws its
- * validation errors.
- */
+/** Fetches the review of a recipe folder from the backend. Prints its warnings, and throws its validation errors. */
 async function fetchReview(cli: CliContext, source: RecipeSource): Promise<RecipeReview> {
   const { review, problems, warnings } = await cli.client.call('recipe.look', source);
   if (review === null)
@@ -57,29 +58,35 @@ export async function reviewAndApproveRecipe(
 }
 
 /**
- * Asks the user to approve a reviewed recipe version if it is not approved yet, and records the approval with any
- * `--allow` and `--trust`. For a version that is already approved, nothing is recorded unless the call adds the recipe
- * or grants something.
- * @param add whether to also add the recipe to the list under its name
+ * Asks the user to approve a recipe version if it is not approved yet. Then records the approval with any `--allow` and
+ * `--trust`, unless that would change nothing.
+ * @param shouldAddToList whether to also add the recipe to the list of recipes, under its name
  * @throws LabError 'cancelled' if the user says no, 'input/unapproved' if there is no terminal to ask in
  */
 export async function approveRecipeReview(
   cli: CliContext,
   review: RecipeReview,
   options: ApprovalOptions,
-  add = false,
+  shouldAddToList = false,
 ): Promise<RecipeReview> {
   const { allow = [], trust } = options;
+  // A recipe that ships with Quorate needs no grants.
   const grantsNothing = review.origin === 'shipped' || (allow.length === 0 && trust === undefined);
   if (!review.approved) await promptForApproval(cli, review, options);
-  else if (!add && grantsNothing) return review;
-  return cli.client.call('recipe.approve', { hash: review.hash, add, trustFolder: trust === true, allow: [...allow] });
+  else if (!shouldAddToList && grantsNothing) return review;
+  return cli.client.call('recipe.approve', {
+    hash: review.hash,
+    add: shouldAddToList,
+    trustFolder: trust === true,
+    allow: [...allow],
+  });
 }
 
 /** Shows the recipe, and asks for approval. With `--yes`, shows only the names of its files and its privileges. */
 async function promptForApproval(cli: CliContext, review: RecipeReview, options: ApprovalOptions): Promise<void> {
   printNote(cli, 'This recipe is not part of Quorate.');
-  for (const line of formatRecipeReview(review, options.yes ? 'names' : 'changes')) printNote(cli, line);
+  const detailLevel = options.yes ? 'names' : 'changes';
+  for (const line of formatRecipeReview(review, detailLevel)) printNote(cli, line);
   // Other prompts treat a missing terminal as a yes. This one does not, because it is about running somebody else's
   // code.
   if (options.yes !== true && !canPrompt(cli))

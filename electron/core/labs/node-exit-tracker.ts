@@ -23,7 +23,7 @@ export class NodeExitTracker {
     if (action === 'oom') this.#outOfMemoryAtById.set(id, at);
     else if (action === 'kill') this.#killedIds.add(id);
     else if (action === 'die')
-      this.#exitReasons.set(id, this.#findCause(id, at) ?? `exit code ${exitCode ?? 'unknown'}`);
+      this.#exitReasons.set(id, this.#findKillReason(id, at) ?? `exit code ${exitCode ?? 'unknown'}`);
     else if (action === 'stop') this.#exitReasons.set(id, 'stopped');
     else if (action === 'start')
       for (const collection of [this.#killedIds, this.#outOfMemoryAtById]) collection.delete(id);
@@ -34,8 +34,10 @@ export class NodeExitTracker {
         collection.delete(id);
   }
 
-  #findCause(id: string, at: Millis): NodeExitReason | null {
-    if (at - (this.outOfMemoryAt(id) ?? -Infinity) <= fatalOomWindowMs) return 'out of memory';
+  #findKillReason(id: string, exitedAt: Millis): NodeExitReason | null {
+    const oomKillAt = this.outOfMemoryAt(id);
+    const followsOomKill = oomKillAt !== null && exitedAt - oomKillAt <= fatalOomWindowMs;
+    if (followsOomKill) return 'out of memory';
     return this.#killedIds.has(id) ? 'killed' : null;
   }
 
@@ -45,8 +47,8 @@ export class NodeExitTracker {
   }
 
   /**
-   * Returns why a node exited: `killed`, `stopped`, `out of memory` or e.g. `exit code 1`. Null if it happened before
-   * this backend started.
+   * Returns why a node exited: `killed`, `stopped`, `out of memory` or e.g. `exit code 1`. Null if it has not exited
+   * since this backend started.
    */
   getExitReason(id: string): NodeExitReason | null {
     return this.#exitReasons.get(id) ?? null;

@@ -3,7 +3,7 @@ import type { Engine } from '../../engines/engine.ts';
 import type { FoundResources } from '../../engines/found-resources.ts';
 import type { ExecutionRecord } from '../steps/execution-record.ts';
 
-type Item = RemovalReceipt['removed'][number];
+type EngineObject = RemovalReceipt['removed'][number];
 
 /** All objects in the engine that carry a lab's label. */
 export interface LabInventory {
@@ -28,22 +28,22 @@ export async function takeInventory(engine: Engine, lab: string): Promise<LabInv
 }
 
 /**
- * Compares the inventories from before and after a removal, for its receipt. Each object that remains gets a reason
- * from the run's record.
+ * Compares the inventories from before and after the removal of a lab, to tell the user what was removed and what
+ * remains. Each remaining object gets a reason from the run's record.
  */
 export function compareInventories(
   before: LabInventory,
   after: LabInventory,
   record: ExecutionRecord | null,
 ): Pick<RemovalReceipt, 'removed' | 'remained'> {
-  const remaining = new Map(listItems(after).map((item) => [getItemKey(item), item]));
+  const remaining = new Map(listObjects(after).map((object) => [getObjectKey(object), object]));
   return {
-    removed: listItems(before).filter((item) => !remaining.has(getItemKey(item))),
-    remained: [...remaining.values()].map((item) => ({ ...item, why: explainWhyRemaining(item, record) })),
+    removed: listObjects(before).filter((object) => !remaining.has(getObjectKey(object))),
+    remained: [...remaining.values()].map((object) => ({ ...object, why: explainWhyRemaining(object, record) })),
   };
 }
 
-function listItems({ found, volumes, snapshots, sidecars }: LabInventory): readonly Item[] {
+function listObjects({ found, volumes, snapshots, sidecars }: LabInventory): readonly EngineObject[] {
   return [
     ...found.nodes.map(({ name }) => ({ kind: 'container' as const, name })),
     ...sidecars.map((name) => ({ kind: 'container' as const, name })),
@@ -53,11 +53,11 @@ function listItems({ found, volumes, snapshots, sidecars }: LabInventory): reado
   ];
 }
 
-const getItemKey = ({ kind, name }: Item) => `${kind} ${name}`;
+const getObjectKey = ({ kind, name }: EngineObject) => `${kind} ${name}`;
 
 /** Returns the output of the failed command that names this object, or a generic reason if there is none. */
-function explainWhyRemaining({ name }: Item, record: ExecutionRecord | null): string {
+function explainWhyRemaining({ name }: EngineObject, record: ExecutionRecord | null): string {
   const commands = record?.steps.flatMap((step) => step.commands) ?? [];
-  const failed = commands.find(({ state, line }) => state === 'failed' && line.split(' ').includes(name));
-  return failed === undefined ? 'it was not removed' : failed.output.trim();
+  const failedCommand = commands.find(({ state, line }) => state === 'failed' && line.split(' ').includes(name));
+  return failedCommand === undefined ? 'it was not removed' : failedCommand.output.trim();
 }

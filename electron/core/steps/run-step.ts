@@ -21,63 +21,62 @@ import { trackCommand } from './track.ts';
 /**
  * Runs one step by dispatching on its kind, with its timeout scaled by the engine's timeout factor. None of the step's
  * work is still running when this returns or throws.
- *
- * `record` is the step's state as the user sees it. Each kind of step updates the record's `commands` and its `note`,
- * the text beside the title.
+ * @param stepRecord the step's state as the user sees it. The step updates its `commands`, and its `note`, the text
+ *   beside the title
  * @throws LabError
  */
-export async function runStep(record: StepRecord, execution: ExecutionContext): Promise<void> {
+export async function runStep(stepRecord: StepRecord, execution: ExecutionContext): Promise<void> {
   const timeoutFactor = execution.engine.traits.timeoutFactor ?? 1;
-  const step = { ...record.step, timeout: record.step.timeout * timeoutFactor };
+  const step = { ...stepRecord.step, timeout: stepRecord.step.timeout * timeoutFactor };
   switch (step.kind) {
     case 'image':
-      return ensureImage(step, record, execution);
+      return ensureImage(step, stepRecord, execution);
     case 'networks':
-      return runNetworksStep(step, record, execution);
+      return runNetworksStep(step, stepRecord, execution);
     case 'nodes':
-      return runNodesStep(step, record, execution);
+      return runNodesStep(step, stepRecord, execution);
     case 'commands':
-      return runChains(step, record, execution);
+      return runChains(step, stepRecord, execution);
     case 'procedure':
-      return runProcedure(step, record, execution);
+      return runProcedure(step, stepRecord, execution);
     case 'copy':
-      return copyFiles(step, record, execution);
+      return copyFiles(step, stepRecord, execution);
     case 'wait':
-      return runWaitStep(step, record, execution);
+      return runWaitStep(step, stepRecord, execution);
     case 'power-cut':
-      return killNodes(step, record, execution);
+      return killNodes(step, stepRecord, execution);
     case 'node':
-      return runNodeStep(step, record, execution);
+      return runNodeStep(step, stepRecord, execution);
     case 'work':
-      return runWorkStep(step, record, execution);
+      return runWorkStep(step, stepRecord, execution);
     case 'remove-nodes':
     case 'remove-networks':
     case 'remove-volumes':
-      return removeAll(step, record, execution);
+      return removeAll(step, stepRecord, execution);
     default:
       return assertNever(step);
   }
 }
 
 /** Builds the node image if it is missing, and shows the latest line of the build as the note. */
-async function ensureImage(step: StepOf<'image'>, record: StepRecord, execution: ExecutionContext): Promise<void> {
-  await trackCommand(record.commands[0], execution, async (command) => {
+async function ensureImage(step: StepOf<'image'>, stepRecord: StepRecord, execution: ExecutionContext): Promise<void> {
+  await trackCommand(stepRecord.commands[0], execution, async (command) => {
     await prepareImage(
       execution,
       step,
       (line) => {
         appendCommandOutput(command, `${line}\n`);
-        record.note = line;
+        stepRecord.note = line;
         execution.notifyChange();
       },
       execution.signal,
     );
-    record.note = step.tag;
+    stepRecord.note = step.tag;
   });
 }
 
 /** Reads the step's files from one node, then writes them to all target nodes in parallel. */
-async function copyFiles(step: StepOf<'copy'>, record: StepRecord, execution: ExecutionContext): Promise<void> {
+async function copyFiles(step: StepOf<'copy'>, stepRecord: StepRecord, execution: ExecutionContext): Promise<void> {
   const files = await Promise.all(
     step.paths.map(async (path) => {
       const content = await execution.engine.copyFrom(getNodeId(execution, step.from), path);
@@ -87,11 +86,11 @@ async function copyFiles(step: StepOf<'copy'>, record: StepRecord, execution: Ex
   );
   execution.signal.throwIfAborted();
   await waitForAll(
-    step.to.map((to, index) => {
+    step.to.map((targetNode, index) => {
       // The record has one command for each path, grouped by the target node.
-      const commands = record.commands.slice(index * step.paths.length, (index + 1) * step.paths.length);
+      const commands = stepRecord.commands.slice(index * step.paths.length, (index + 1) * step.paths.length);
       commands.forEach(markStarted);
-      return execution.engine.copyInto(getNodeId(execution, to), files).then(
+      return execution.engine.copyInto(getNodeId(execution, targetNode), files).then(
         () => commands.forEach((command) => markEnded(command)),
         (error: unknown) => {
           commands.forEach((command) => markEnded(command, error));
@@ -103,13 +102,13 @@ async function copyFiles(step: StepOf<'copy'>, record: StepRecord, execution: Ex
 }
 
 /** Waits until the lab's view meets the step's condition. Meanwhile, the note shows what is still missing. */
-async function runWaitStep(step: StepOf<'wait'>, record: StepRecord, execution: ExecutionContext): Promise<void> {
-  let result = '';
+async function runWaitStep(step: StepOf<'wait'>, stepRecord: StepRecord, execution: ExecutionContext): Promise<void> {
+  let resultText = '';
   const unmet: typeof step.unmet = (view) => {
     const reason = step.unmet(view);
     if (reason !== null) return reason;
-    // The condition is met. Take the step's result text and its captured values from this view.
-    result = step.describeResult?.(view) ?? '';
+    // The condition is met. Take from this view the step's result text, and the values that it saves for later steps.
+    resultText = step.describeResult?.(view) ?? '';
     for (const [name, value] of Object.entries(step.captureValues?.(view) ?? {}))
       execution.record.captured.set(name, value);
     return null;
@@ -118,17 +117,21 @@ async function runWaitStep(step: StepOf<'wait'>, record: StepRecord, execution: 
     timeout: step.timeout,
     signal: execution.signal,
     onUnmet: (reason) => {
-      record.note = reason;
+      stepRecord.note = reason;
       execution.notifyChange();
     },
   });
-  record.note = result;
+  stepRecord.note = resultText;
 }
 
-async function killNodes(step: StepOf<'power-cut'>, record: StepRecord, execution: ExecutionContext): Promise<void> {
+async function killNodes(
+  step: StepOf<'power-cut'>,
+  stepRecord: StepRecord,
+  execution: ExecutionContext,
+): Promise<void> {
   await waitForAll(
     step.nodes.map((node, index) =>
-      trackCommand(record.commands[index], execution, async () => {
+      trackCommand(stepRecord.commands[index], execution, async () => {
         await execution.engine.nodes.kill(getNodeId(execution, node));
         execution.running.delete(node);
       }),
@@ -137,27 +140,28 @@ async function killNodes(step: StepOf<'power-cut'>, record: StepRecord, executio
 }
 
 /**
- * Runs the step's own function in the backend. The function can set the note, and add engine calls to the record
- * through `onCommand`.
+ * Runs the function `step.run` in the backend. That function can set the note, and can add its engine calls to the
+ * step's commands through `recordEngineCall`.
  */
-async function runWorkStep(step: StepOf<'work'>, record: StepRecord, execution: ExecutionContext): Promise<void> {
+async function runWorkStep(step: StepOf<'work'>, stepRecord: StepRecord, execution: ExecutionContext): Promise<void> {
   const { signal, notifyChange } = execution;
-  const note = (text: string) => {
-    record.note = text;
+  const setNote = (text: string) => {
+    stepRecord.note = text;
     notifyChange();
   };
-  const onCommand: EngineCallRecorder = (line, done) => {
+  const recordEngineCall: EngineCallRecorder = (line, callPromise) => {
     const printsSecret = false;
     const command = createCommandRecord({ on: 'engine', line }, printsSecret);
-    record.commands.push(command);
+    stepRecord.commands.push(command);
     // Ignore the rejection here: the step gets the failure from its own call.
-    trackCommand(command, execution, () => done).catch(() => undefined);
+    trackCommand(command, execution, () => callPromise).catch(() => undefined);
   };
-  // The commands that the step has declared start and end with it. Those that `onCommand` adds are tracked separately.
-  const declaredCommands = [...record.commands];
+  // The commands that the step has declared start and end with it. Those that `recordEngineCall` adds are tracked
+  // separately.
+  const declaredCommands = [...stepRecord.commands];
   declaredCommands.forEach(markStarted);
   try {
-    await step.run({ signal, note, notifyChange }, onCommand);
+    await step.run({ signal, note: setNote, notifyChange }, recordEngineCall);
     for (const command of declaredCommands) {
       command.exitCode = 0;
       markEnded(command);
@@ -171,7 +175,7 @@ async function runWorkStep(step: StepOf<'work'>, record: StepRecord, execution: 
 /** Removes the step's nodes, networks or volumes in parallel. Each removal is one command of the record. */
 async function removeAll(
   step: StepOf<'remove-nodes' | 'remove-networks' | 'remove-volumes'>,
-  record: StepRecord,
+  stepRecord: StepRecord,
   execution: ExecutionContext,
 ): Promise<void> {
   const { engine } = execution;
@@ -187,7 +191,7 @@ async function removeAll(
     });
   else if (step.kind === 'remove-networks') removals = step.networks.map((name) => () => engine.networks.remove(name));
   else removals = step.volumes.map((name) => () => engine.volumes.remove(name));
-  await waitForAll(removals.map((remove, index) => trackCommand(record.commands[index], execution, remove)));
+  await waitForAll(removals.map((remove, index) => trackCommand(stepRecord.commands[index], execution, remove)));
 }
 
 /**

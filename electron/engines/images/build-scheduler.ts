@@ -5,26 +5,26 @@ import { EventEmitter, once } from 'node:events';
  * An interrupted build loses only its current step, since engines cache the layers of earlier steps.
  */
 export class BuildScheduler {
-  private readonly foregroundImages = new Set<readonly string[]>();
-  private readonly backgroundJobs = new Set<{ readonly name: string; readonly abort: AbortController }>();
+  private readonly imagesByForegroundWork = new Set<readonly string[]>();
+  private readonly backgroundBuilds = new Set<{ readonly name: string; readonly abort: AbortController }>();
   private readonly events = new EventEmitter().setMaxListeners(0);
 
   /**
    * Runs work that a user waits for, and interrupts unrelated background builds.
-   * @param names the images that the work needs, whose background builds continue
+   * @param imageNames the images that the work needs, whose background builds continue
    */
-  async runInForeground<T>(names: readonly string[], work: () => Promise<T>): Promise<T> {
+  async runInForeground<T>(imageNames: readonly string[], work: () => Promise<T>): Promise<T> {
     // A copy, so that each call has its own entry in the set.
-    const entry = [...names];
-    this.foregroundImages.add(entry);
-    for (const { name, abort } of this.backgroundJobs) {
-      const isNeededInForeground = [...this.foregroundImages].flat().includes(name);
+    const neededImages = [...imageNames];
+    this.imagesByForegroundWork.add(neededImages);
+    for (const { name, abort } of this.backgroundBuilds) {
+      const isNeededInForeground = [...this.imagesByForegroundWork].flat().includes(name);
       if (!isNeededInForeground) abort.abort();
     }
     try {
       return await work();
     } finally {
-      this.foregroundImages.delete(entry);
+      this.imagesByForegroundWork.delete(neededImages);
       this.events.emit('ended');
     }
   }
@@ -39,17 +39,17 @@ export class BuildScheduler {
     signal: AbortSignal,
   ): Promise<void> {
     for (;;) {
-      while (this.foregroundImages.size > 0) await once(this.events, 'ended', { signal });
-      const job = { name, abort: new AbortController() };
-      this.backgroundJobs.add(job);
+      while (this.imagesByForegroundWork.size > 0) await once(this.events, 'ended', { signal });
+      const backgroundBuild = { name, abort: new AbortController() };
+      this.backgroundBuilds.add(backgroundBuild);
       try {
-        await build(AbortSignal.any([signal, job.abort.signal]));
+        await build(AbortSignal.any([signal, backgroundBuild.abort.signal]));
         return;
       } catch (error) {
-        const wasInterrupted = job.abort.signal.aborted && !signal.aborted;
+        const wasInterrupted = backgroundBuild.abort.signal.aborted && !signal.aborted;
         if (!wasInterrupted) throw error;
       } finally {
-        this.backgroundJobs.delete(job);
+        this.backgroundBuilds.delete(backgroundBuild);
       }
     }
   }

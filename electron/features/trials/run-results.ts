@@ -6,10 +6,11 @@ import type { LiveRun } from '../../core/runs/live-run.ts';
 import type { Results, UnfinishedRun } from './results.ts';
 
 /**
- * Records in {@link Results} how each trial's run ended and which steps it executed. A run is entered in the
- * `unfinished` list when it starts, in case its process is killed. When it ends, its report is stored, and the entry is
- * removed or gets the reason why the run did not complete. The figures (the key numbers of a result) are not stored
- * here: a trial stores them itself, as soon as it has them.
+ * Records in {@link Results} how the run of each trial ended, and which steps it executed.
+ * - When a run starts, it gets an entry in the `unfinished` list, in case its process is killed.
+ * - When it ends, its report is stored. The entry is removed, or gets the reason why the run did not complete.
+ *
+ * The trial itself stores its *figures*, the key numbers of its result.
  */
 export class RunResults {
   #pendingWrites: Promise<void> = Promise.resolve();
@@ -17,30 +18,30 @@ export class RunResults {
    * The watched runs and their listeners. {@link flush} reads their views directly, since the last update may not have
    * been delivered when the process is about to exit.
    */
-  readonly #followed = new Map<Pick<LiveRun, 'view'>, (view: RunView) => void>();
+  readonly #listenerByRun = new Map<Pick<LiveRun, 'view'>, (view: RunView) => void>();
 
   constructor(private readonly results: Results) {}
 
-  /** Starts watching a run. Call it for every run before the run starts. */
+  /** Starts watching a run. Call it for every run before the run starts. Of a deploy, only the time is recorded. */
   follow(run: Pick<LiveRun, 'view' | 'watch'>): void {
     const initialView = run.view();
     if (initialView.kind === 'deploy')
-      this.#queue(() => this.results.recordDeploy(initialView.lab, initialView.startedAt));
+      this.#enqueueWrite(() => this.results.recordDeploy(initialView.lab, initialView.startedAt));
     const hasResult = getRunResultRef(initialView) !== null;
     if (!hasResult) return;
-    // If the drill has already taken place when the run starts, the run only repairs the node that the drill left
-    // broken.
-    const isRepair = initialView.drill?.at != null;
+    // If the drill's fault was injected before this run, the run only repairs the node that the drill left broken.
+    const faultInjectedAt = initialView.drill?.at;
+    const isRepair = faultInjectedAt != null;
     const process = thisProcess();
-    let recordedResultId: string | null = null;
+    let listedResultId: string | null = null;
     const onView = (view: RunView) => {
-      const result = getRunResultRef(view);
-      if (result === null || !this.#followed.has(run)) return;
+      const resultRef = getRunResultRef(view);
+      if (resultRef === null || !this.#listenerByRun.has(run)) return;
       const { id, lab, startedAt: at, title, error, endedAt } = view;
-      const runEntry = {
+      const unfinishedEntry = {
         run: id,
-        result: result.id,
-        of: result.kind,
+        result: resultRef.id,
+        of: resultRef.kind,
         lab,
         at,
         title,
@@ -48,55 +49,58 @@ export class RunResults {
         process,
       };
       if (endedAt !== null) {
-        this.#followed.delete(run);
-        this.#queue(() => (isRepair ? this.#addRepair(view, result) : this.#recordEnd(view, runEntry)));
-      } else if (!isRepair && recordedResultId !== result.id) {
-        recordedResultId = result.id;
-        this.#queue(() => this.results.unfinished.add({ ...runEntry, state: 'running' }));
+        this.#listenerByRun.delete(run);
+        this.#enqueueWrite(() =>
+          isRepair ? this.#addRepair(view, resultRef) : this.#recordEnd(view, unfinishedEntry),
+        );
+      } else if (!isRepair && listedResultId !== resultRef.id) {
+        // List the run as unfinished, once for each result.
+        listedResultId = resultRef.id;
+        this.#enqueueWrite(() => this.results.unfinished.add({ ...unfinishedEntry, state: 'running' }));
       }
     };
-    this.#followed.set(run, onView);
+    this.#listenerByRun.set(run, onView);
     run.watch(onView);
   }
 
   /** Resolves when all runs that have ended are stored. */
   flush(): Promise<void> {
-    for (const [run, onView] of this.#followed) onView(run.view());
+    for (const [run, onView] of this.#listenerByRun) onView(run.view());
     return this.#pendingWrites;
   }
 
-  async #recordEnd(view: RunView, runEntry: Omit<UnfinishedRun, 'state'>): Promise<void> {
+  async #recordEnd(view: RunView, unfinishedEntry: Omit<UnfinishedRun, 'state'>): Promise<void> {
     const { results } = this;
-    const { of: kind, result: resultId } = runEntry;
+    const { of: kind, result: resultId } = unfinishedEntry;
     const hasFigures = results.list().some(({ id, figures }) => id === resultId && figures !== null);
     // Store the report first, so that a window that sees the run end can read the whole report.
-    await results.storeReport(kind, resultId, { ...pickTrialViews(view), steps: listExecutedSteps(view) });
+    await results.storeReport(kind, resultId, { ...pickDrillAndProof(view), steps: listExecutedSteps(view) });
     // A complete run with figures needs no entry. Every other run stays listed, with the reason why it did not
     // complete.
-    if (view.state === 'done' && hasFigures) return results.unfinished.remove(runEntry.run);
+    if (view.state === 'done' && hasFigures) return results.unfinished.remove(unfinishedEntry.run);
     const isCancelled = view.state !== 'done' && view.error === undefined;
-    const cause = view.state === 'done' ? describeMissingFigures(view) : runEntry.cause;
-    await results.unfinished.add({ ...runEntry, state: isCancelled ? 'cancelled' : 'failed', cause });
+    const cause = view.state === 'done' ? describeMissingFigures(view) : unfinishedEntry.cause;
+    await results.unfinished.add({ ...unfinishedEntry, state: isCancelled ? 'cancelled' : 'failed', cause });
   }
 
   /** Appends the steps of a later repair run to the report of its drill. */
   async #addRepair(view: RunView, { kind, id }: { readonly kind: TrialKind; readonly id: string }): Promise<void> {
     const drillSteps = (await this.results.report(kind, id))?.steps ?? [];
     await this.results.storeReport(kind, id, {
-      ...pickTrialViews(view),
+      ...pickDrillAndProof(view),
       steps: [...drillSteps, ...listExecutedSteps(view)],
     });
   }
 
   /** Queues a write behind the earlier ones. A failure is reported, but does not fail the run. */
-  #queue(work: () => Promise<void>): void {
+  #enqueueWrite(work: () => Promise<void>): void {
     this.#pendingWrites = this.#pendingWrites
       .then(work)
       .catch((error: unknown) => this.results.reportStoreFailure(error));
   }
 }
 
-const pickTrialViews = ({ drill, proof }: RunView) => ({ ...(drill && { drill }), ...(proof && { proof }) });
+const pickDrillAndProof = ({ drill, proof }: RunView) => ({ ...(drill && { drill }), ...(proof && { proof }) });
 
 const describeMissingFigures = ({ proof }: RunView): string =>
   proof?.trials.length === 0 ? 'No node could be tried.' : 'Its figures were not stored.';

@@ -22,31 +22,30 @@ import { requirePostgresDatabase, getPostgresHost } from './server-state.ts';
 
 /**
  * Describes how drills and Keep writing work in a PostgreSQL lab: the test client, how to kill the server, and the
- * failover. There is no failover manager, so a drill promotes a standby with the commands that a human operator would
+ * failover. There is no failover manager, so a drill promotes a standby with the commands that an administrator would
  * use.
- * @param client the name of the clients' role and database
+ * @param clientRole the PostgreSQL role with which clients log in, which is also the name of their database
  * @param repointClients returns the commands that tell other programs on these nodes where the new primary is
  */
 export const createPostgresClientSpec = (
-  client: string,
+  clientRole: string,
   repointClients: (drill: DrillRequest, nodes: readonly string[], primary: string) => readonly NodeCommand[] = () => [],
 ): CanarySpec => ({
   database: 'postgres',
-  client: (from) => createPostgresTestClient(from, client),
+  client: (clientNode) => createPostgresTestClient(clientNode, clientRole),
   killServer: (node) => asPostgres(node, 'pkill', '-KILL', '-F', pidFile),
   startServer,
   chooseCandidate: choosePromotionCandidate,
   getObservedSettings: (database) => ({
     synchronous: isSynchronous(database) || database.replicas.some(({ sync }) => sync?.synchronous === true),
   }),
-  // For a switchover by hand: the actions that promote a standby and make a node follow it, a digest that shows whether
-  // two nodes have the same data, and the commands that block writes meanwhile.
+  // What an experiment needs for a failover or a switchover, since neither is automatic.
   byHand: {
     promoteActionId: 'promote',
     chooseFollowAction: (node) => ({ action: 'rejoin', node }),
     replaceCopies: [],
     digest: computeDataDigest,
-    holdWrites,
+    holdWrites: buildWriteBlockCommands,
   },
   // The failover of a drill: promotes the best standby, and points the other standbys and the clients at it.
   promote: (drill) => {
@@ -57,12 +56,12 @@ export const createPostgresClientSpec = (
     return [
       promoteServer(candidate),
       // Turn off synchronous replication, because no standby is left to confirm the new primary's commits.
-      ...(wouldBlockCommits ? [setSynchronous(candidate, '')] : []),
+      ...(wouldBlockCommits ? [disableSynchronous(candidate)] : []),
       ...otherStandbys.map((node) => followPrimaryCommand(node, getPostgresHost(drill, candidate))),
       ...repointClients(drill, listReachableNodes(drill), candidate),
     ];
   },
-  // Makes the old primary, the drill's target, a standby of the promoted server.
+  // Makes the old primary, which was the drill's target, a standby of the promoted server.
   rejoin: (drill, executedCommands) => {
     const candidate = choosePromotionCandidate(drill);
     if (candidate === null) return [];
@@ -70,14 +69,14 @@ export const createPostgresClientSpec = (
     if (!wasPromoted) return [];
     const { target } = drill;
     const synchronousOffCommands = executedCommands.filter((command) =>
-      isSameCommand(command, setSynchronous(candidate, '')),
+      isSameCommand(command, disableSynchronous(candidate)),
     );
     return [
       awaitServer(target),
       stopServer(target),
       rewindCommand(target, getPostgresHost(drill, candidate)),
       startServer(target),
-      // Turn synchronous replication on again if the promotion turned it off.
+      // Undo each command with which the promotion turned synchronous replication off.
       ...synchronousOffCommands.map(() => setSynchronous(candidate, anyStandby)),
       ...repointClients(drill, [target], candidate),
     ];
@@ -85,10 +84,11 @@ export const createPostgresClientSpec = (
 });
 
 /**
- * Returns the commands that block and unblock writes on a primary, for a switchover. New sessions become read-only, and
- * libpq skips such a server. A rewind replaces the setting with that of the new primary.
+ * Returns the commands that block and unblock writes on a primary, for a switchover. The block makes new sessions
+ * read-only, and libpq skips such a server. After a switchover no unblocking is needed, since `pg_rewind` copies the
+ * new primary's settings.
  */
-const holdWrites = (node: string) => ({
+const buildWriteBlockCommands = (node: string) => ({
   hold: [
     psqlCommand(node, 'ALTER SYSTEM SET default_transaction_read_only = on', 'SELECT pg_reload_conf()'),
     // Terminate the existing sessions, whose open transactions could still commit. This runs in a new session, which
@@ -105,10 +105,10 @@ const holdWrites = (node: string) => ({
 const listReachableNodes = ({ view, target }: DrillRequest) =>
   view.nodes.filter(({ name, state, cut }) => name !== target && state === 'running' && !cut).map(({ name }) => name);
 
+const disableSynchronous = (node: string) => setSynchronous(node, '');
+
 const isSameCommand = (a: NodeCommand, b: NodeCommand) => JSON.stringify(a) === JSON.stringify(b);
-/**
- * Whether replication is synchronous. Only then is `commitsNeed` set, which lists the standbys that commits wait for.
- */
+/** Whether replication is synchronous. `commitsNeed` lists the standbys that commits wait for, and is only set then. */
 const isSynchronous = ({ commitsNeed }: { readonly commitsNeed?: readonly string[] }) => commitsNeed !== undefined;
 
 /** Returns the standbys that replicate, other than the drill's target. */

@@ -11,56 +11,58 @@ export function sortNodesByHost(cards: ReadonlyMap<string, NodeCardModel>): read
   return hosts.flatMap((host) => [...cards.values()].filter((card) => card.host === host).map(({ name }) => name));
 }
 
-/** A frame on the canvas around adjacent nodes that run on the same host, in world units. */
+/**
+ * A frame on the canvas around adjacent nodes that run on the same host. Lengths are in world units, which do not
+ * depend on the zoom.
+ */
 export interface HostFrame extends WorldPoint, BoxSize {
   /** An id that is unique on the canvas. */
   readonly id: string;
   readonly host: string;
-  /** Whether all nodes of the host are unreachable. */
   readonly isAway: boolean;
 }
 
 /** The distance of a frame from its nodes, in world units. It is larger at the top, for the host's name. */
-const gap = { side: 7, top: 18 };
+const framePadding = { side: 7, top: 18 };
 
 /**
  * Builds the frames of all hosts. A host gets several frames if its nodes are not adjacent, because the row wrapped or
  * the user moved them.
- * @param box the size of a node in world units
- * @param pitch the distance between the centres of neighbours
+ * @param centreSpacing the distance between the centres of adjacent nodes
  */
 export function buildHostFrames(
   cards: ReadonlyMap<string, NodeCardModel>,
-  positions: ReadonlyMap<string, WorldPoint>,
-  box: BoxSize,
-  pitch: BoxSize,
+  centres: ReadonlyMap<string, WorldPoint>,
+  nodeSize: BoxSize,
+  centreSpacing: BoxSize,
 ): readonly HostFrame[] {
   // First collect the groups of nodes that are on the same host and side by side. Each group gets one frame.
   const groups: { readonly host: string; readonly names: string[]; last: WorldPoint }[] = [];
   for (const name of sortNodesByHost(cards)) {
     const host = cards.get(name)?.host ?? '';
-    const position = positions.get(name);
-    if (host === '' || position === undefined) continue;
+    const centre = centres.get(name);
+    const hasHost = host !== '';
+    if (!hasHost || centre === undefined) continue;
     const group = groups.at(-1);
     const continuesGroup =
-      group?.host === host && position.y === group.last.y && position.x - group.last.x === pitch.width;
+      group?.host === host && centre.y === group.last.y && centre.x - group.last.x === centreSpacing.width;
     if (group !== undefined && continuesGroup) {
       group.names.push(name);
-      group.last = position;
-    } else groups.push({ host, names: [name], last: position });
+      group.last = centre;
+    } else groups.push({ host, names: [name], last: centre });
   }
   return groups.map(({ host, names, last }) => {
-    const [first = ''] = names;
-    const x = (positions.get(first)?.x ?? 0) - box.width / 2 - gap.side;
-    const y = last.y - box.height / 2 - gap.top;
+    const [firstNode = ''] = names;
+    const x = (centres.get(firstNode)?.x ?? 0) - nodeSize.width / 2 - framePadding.side;
+    const y = last.y - nodeSize.height / 2 - framePadding.top;
     const hostCards = [...cards.values()].filter((card) => card.host === host);
     return {
-      id: first,
+      id: firstNode,
       host,
       x,
       y,
-      width: last.x + box.width / 2 + gap.side - x,
-      height: last.y + box.height / 2 + gap.side - y,
+      width: last.x + nodeSize.width / 2 + framePadding.side - x,
+      height: last.y + nodeSize.height / 2 + framePadding.side - y,
       isAway: hostCards.every(({ state }) => state === 'unknown'),
     };
   });

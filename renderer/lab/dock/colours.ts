@@ -1,7 +1,7 @@
 import type { ITheme } from '@xterm/xterm';
 
 /** The 16 ANSI colours, first the normal, then the bright ones. All are readable on the terminal's background. */
-const ansi = {
+const ansiColours = {
   light: [
     '#1b2427',
     '#b3261e',
@@ -40,7 +40,7 @@ const ansi = {
   ],
 } as const;
 
-const names = [
+const ansiColourNames = [
   'black',
   'red',
   'green',
@@ -59,12 +59,12 @@ const names = [
   'brightWhite',
 ] as const;
 
-const buildMatchColours = (others: string, current: string, border: string) => ({
-  matchBackground: others,
-  matchOverviewRuler: others,
-  activeMatchBackground: current,
-  activeMatchBorder: border,
-  activeMatchColorOverviewRuler: current,
+const buildMatchColours = (matchColour: string, activeMatchColour: string, activeMatchBorder: string) => ({
+  matchBackground: matchColour,
+  matchOverviewRuler: matchColour,
+  activeMatchBackground: activeMatchColour,
+  activeMatchBorder: activeMatchBorder,
+  activeMatchColorOverviewRuler: activeMatchColour,
 });
 
 /** The colours of a terminal's search highlights. xterm only accepts `#RRGGBB` here. */
@@ -78,18 +78,18 @@ export const matchColours = {
  * variables `--term-*`.
  */
 export function buildTerminalTheme(theme: 'light' | 'dark', styles: CSSStyleDeclaration): ITheme {
-  const token = (name: string): string => styles.getPropertyValue(name).trim();
-  const palette = Object.fromEntries(names.map((name, index) => [name, ansi[theme][index]]));
+  const readCssVariable = (name: string): string => styles.getPropertyValue(name).trim();
+  const palette = Object.fromEntries(ansiColourNames.map((name, index) => [name, ansiColours[theme][index]]));
   return {
     ...palette,
-    background: token('--term-bg'),
-    foreground: token('--term-ink'),
-    cursor: token('--term-ink'),
-    cursorAccent: token('--term-bg'),
-    selectionBackground: token('--accent-soft'),
-    selectionForeground: token('--ink'),
-    // A search selects its current match while the terminal is unfocused, and the selection covers the highlight, so
-    // both get the same colour.
+    background: readCssVariable('--term-bg'),
+    foreground: readCssVariable('--term-ink'),
+    cursor: readCssVariable('--term-ink'),
+    cursorAccent: readCssVariable('--term-bg'),
+    selectionBackground: readCssVariable('--accent-soft'),
+    selectionForeground: readCssVariable('--ink'),
+    // A search selects its active match while the terminal is unfocused. The selection hides the match's highlight, so
+    // it gets the highlight's colour.
     selectionInactiveBackground: matchColours[theme].activeMatchBackground,
   };
 }

@@ -8,17 +8,17 @@
 
   /**
    * One shell's panel in the dock. It mounts the session's terminal, fits it to the panel, and shows a notice while the
-   * shell is not open.
+   * shell is not connected.
    */
   interface Props {
     session: ShellSession;
-    shown: boolean;
+    isVisible: boolean;
     /** A heading above the terminal, or null if its tab already names it. */
     title: string | null;
     onMenu: (at: { x: number; y: number }) => void;
     onReopen: () => void;
   }
-  let { session, shown, title, onMenu, onReopen }: Props = $props();
+  let { session, isVisible, title, onMenu, onReopen }: Props = $props();
 
   const words = dockWords.shell;
 
@@ -28,10 +28,10 @@
   $effect(() => {
     const element = container;
     if (element === null) return;
-    let frame = 0;
+    let animationFrameId = 0;
     const observer = new ResizeObserver(() => {
-      cancelAnimationFrame(frame);
-      frame = requestAnimationFrame(() => {
+      cancelAnimationFrame(animationFrameId);
+      animationFrameId = requestAnimationFrame(() => {
         if (element.clientWidth === 0) return;
         untrack(() => session.mount(element));
         session.fit();
@@ -39,11 +39,11 @@
     });
     observer.observe(element);
     return () => {
-      cancelAnimationFrame(frame);
+      cancelAnimationFrame(animationFrameId);
       observer.disconnect();
     };
   });
-  $effect(() => session.show(shown));
+  $effect(() => session.show(isVisible));
 
   const notice = $derived.by(() => {
     switch (session.state) {

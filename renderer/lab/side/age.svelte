@@ -4,26 +4,27 @@
 
   /** How long ago a value in the side panel was observed. It is highlighted if the observation is overdue. */
   interface Props {
-    /** When the value was observed, by the backend's clock, or null if never. */
-    at: number | null;
-    /** Adds a separator before the age, for use at the end of a line. */
-    dot?: boolean;
+    /** By the backend's clock. Null if the value was never observed. */
+    observedAt: number | null;
+    /** For use at the end of a line. */
+    hasLeadingSeparator?: boolean;
     /**
-     * The age in milliseconds above which the value is overdue: twice the poll interval of its source, which is 3 s for
-     * replicas.
+     * Should be twice the poll interval of the value's source. The default suits replicas, which are polled every 3 s.
      */
-    late?: number;
+    overdueAfterMs?: number;
   }
-  let { at, dot = false, late = 6_000 }: Props = $props();
+  let { observedAt, hasLeadingSeparator = false, overdueAfterMs = 6_000 }: Props = $props();
 
   const lab = getLab();
-  // Show no age in a past view. A recorded view is reused while only ages change, so the exact age at a past time is
-  // unknown.
-  const ageText = $derived(at === null || lab.past.shownTime !== null ? '' : formatObservationAge(at, lab.now));
-  const isLate = $derived(at !== null && lab.now - at > late);
+  // Show no age in a past view: the flight recorder stores no new view when only observation times change, so the exact
+  // age is unknown.
+  const ageText = $derived(
+    observedAt === null || lab.past.shownTime !== null ? '' : formatObservationAge(observedAt, lab.now),
+  );
+  const isOverdue = $derived(observedAt !== null && lab.now - observedAt > overdueAfterMs);
 </script>
 
-{#if ageText}<span class="age" class:late={isLate}>{dot ? ' · ' : ''}{ageText}</span>{/if}
+{#if ageText}<span class="age" class:late={isOverdue}>{hasLeadingSeparator ? ' · ' : ''}{ageText}</span>{/if}
 
 <style>
   .late {

@@ -77,7 +77,7 @@
                   <span class="named-leader">
                     {#if cell.term !== null}<span>{databases[index]?.traits.words.term} {cell.term}</span>{/if}
                     {#if cell.isCandidate}<span>{words.votesItself}</span>{/if}
-                    <Age at={cell.observedAt} dot={cell.term !== null || cell.isCandidate} />
+                    <Age observedAt={cell.observedAt} hasLeadingSeparator={cell.term !== null || cell.isCandidate} />
                   </span>
                 </td>
               {/if}

@@ -18,11 +18,11 @@
   const lab = getLab();
   const words = labWords.lab.columns;
   /**
-   * Whether the product reports further facts about members. Those get a second line, and facts common to all members
-   * are shown once below the table.
+   * Whether the product reports further facts about members. Each member's own facts get a second row, and facts common
+   * to all members are shown once below the table.
    */
   const hasExtraFacts = $derived(members.some(({ message, facts }) => message !== undefined || facts !== undefined));
-  const sharedFacts = $derived(listCommonMemberFacts(members));
+  const commonFacts = $derived(listCommonMemberFacts(members));
   const findNode = (member: MemberView): NodeView | undefined => nodes.find(({ name }) => name === member.name);
 </script>
 
@@ -39,14 +39,13 @@
     <tbody>
       {#each members as member (member.name)}
         {@const node = findNode(member)}
-        {@const respondsText = node?.answers.answers ? words.answersNow : words.answersNot}
-        {@const memberFacts = hasExtraFacts ? listDistinctMemberFacts(member, members) : []}
+        {@const isNodeResponding = node?.answers.answers}
+        {@const respondsText = isNodeResponding ? words.answersNow : words.answersNot}
+        {@const distinctFacts = hasExtraFacts ? listDistinctMemberFacts(member, members) : []}
         {@const hasUnusualStatus =
           hasExtraFacts && member.status !== null && !isOnline(member.status) && member.outdated !== true}
-        <!--
-          `member.answers` is about the source of the member list. If that is unresponsive, the row has old values.
-        -->
-        <tr class:old={!member.answers}>
+        {@const isMemberListStale = !member.answers}
+        <tr class:old={isMemberListStale}>
           <td class="name">
             {#if node !== undefined}
               <button onclick={() => lab.selectNode(member.name)}>{member.name}</button>
@@ -58,7 +57,7 @@
           <td class="role">{member.role}</td>
           <td class:odd={hasUnusualStatus}>
             {member.status ?? ''}
-            {#if !member.answers && member.observedAt !== null}<span>
+            {#if isMemberListStale && member.observedAt !== null}<span>
                 {labWords.past.lastKnown(member.observedAt, null)}
               </span>{/if}
             {#if onRemove !== null && node === undefined}
@@ -71,15 +70,15 @@
             <td>{node === undefined ? '' : respondsText}</td>
           {/if}
         </tr>
-        {#if memberFacts.length > 0}
-          <tr class="more" class:old={!member.answers}><td colspan="4">{memberFacts.join(' · ')}</td></tr>
+        {#if distinctFacts.length > 0}
+          <tr class="more" class:old={isMemberListStale}><td colspan="4">{distinctFacts.join(' · ')}</td></tr>
         {/if}
       {/each}
     </tbody>
   </table>
-  {#if hasExtraFacts && sharedFacts.length > 0}<p class="all">
+  {#if hasExtraFacts && commonFacts.length > 0}<p class="all">
       <b>{labWords.lab.membersAll}</b>
-      {sharedFacts.join(' · ')}
+      {commonFacts.join(' · ')}
     </p>{/if}
 </div>
 

@@ -12,17 +12,14 @@
   import ProofForm from './proof-form.svelte';
   import { testKinds, type TestPreset, type TestState } from './test-state.svelte.ts';
 
-  /**
-   * The Test sheet, a dialog in which the user chooses between a drill, a proof and an experiment, and fills in its
-   * form.
-   */
+  /** The dialog in which the user chooses between a drill, a proof and an experiment, and fills in its form. */
   interface Props {
     view: LabView;
-    asked: TestPreset;
+    preset: TestPreset;
     tests: TestState;
     drills: DrillTasks;
   }
-  let { view, asked, tests, drills }: Props = $props();
+  let { view, preset, tests, drills }: Props = $props();
 
   const words = labWords.test;
   const icons = { drill: Timer, proof: ShieldCheck, experiment: FlaskConical };
@@ -39,25 +36,25 @@
 >
   <div class="kinds" role="radiogroup" aria-label={words.kind} bind:this={kindsGroup}>
     {#each testKinds as kind (kind)}
-      {@const { name, question, does } = words.kinds[kind]}
+      {@const { name, question, does: description } = words.kinds[kind]}
       <label>
         <input
           type="radio"
           name="{id}-kind"
-          checked={asked.kind === kind}
+          checked={preset.kind === kind}
           aria-label="{name}: {question}"
           aria-describedby="{id}-{kind}"
-          onchange={() => tests.open({ ...asked, kind })}
+          onchange={() => tests.open({ ...preset, kind })}
         />
         <span class="name"><Icon icon={icons[kind]} size={14} />{name}</span>
         <b>{question}</b>
-        <span class="sub t12" id="{id}-{kind}">{does}</span>
+        <span class="sub t12" id="{id}-{kind}">{description}</span>
       </label>
     {/each}
   </div>
-  {#if asked.kind === 'drill'}<DrillForm {view} {asked} {tests} {drills} />
-  {:else if asked.kind === 'proof'}<ProofForm {view} {tests} />
-  {:else}<ExperimentForm {view} preset={asked} {tests} />{/if}
+  {#if preset.kind === 'drill'}<DrillForm {view} asked={preset} {tests} {drills} />
+  {:else if preset.kind === 'proof'}<ProofForm {view} {tests} />
+  {:else}<ExperimentForm {view} {preset} {tests} />{/if}
 </Dialog>
 
 <style>

@@ -3,10 +3,7 @@ import { formatCountWithNoun } from '../format.ts';
 
 const testKinds = { full: 'recipe test', quick: 'quick recipe test', part: 'part of recipe test' } as const;
 
-/**
- * The user interface texts for adding, reviewing and removing recipe folders, and for dropping files on the window. In
- * a dialog, `lead` is the explanation under the title, and `…Go` is the confirm button.
- */
+/** The user interface texts for adding, reviewing and removing recipe folders, and for dropping files on the window. */
 export const recipeWords = {
   files: {
     drop: 'Drop a lab file, a walkthrough or the folder of a recipe',

@@ -17,12 +17,13 @@
   interface Props extends ReportProps {
     drill: DrillView;
   }
-  let { drill, earlierResults: before, steps }: Props = $props();
+  let { drill, earlierResults, steps }: Props = $props();
 
   const words = resultWords.drill;
-  const { canary, clients = [], writes } = $derived(drill);
-  /** What still worked during the fault. */
-  const worked = $derived(buildDrillFacts(drill));
+  const { canary, clients = [], writes, left: cleanupFailure } = $derived(drill);
+  const { from: canaryNode, every: writeIntervalMs } = $derived(canary);
+  const lastWriteError = $derived(writes.why);
+  const whatStillWorked = $derived(buildDrillFacts(drill));
   const clientRows = $derived(
     clients.map(({ node, acknowledged, refused, unknown, lost }) =>
       [node, acknowledged, refused, unknown, lost ?? words.unchecked].map(String),
@@ -30,9 +31,8 @@
   );
 </script>
 
-<!-- `drill.left` is a sentence about the canary's rows that could not be removed. -->
-{#if drill.left !== null}<p class="c-warn">{drill.left}</p>{/if}
-<Part title={words.ticks} note={drillWords.drill.canary(drill.database, canary.from, canary.every)}>
+{#if cleanupFailure !== null}<p class="c-warn">{cleanupFailure}</p>{/if}
+<Part title={words.ticks} note={drillWords.drill.canary(drill.database, canaryNode, writeIntervalMs)}>
   <div><Ticks {drill} /></div>
 </Part>
 <div class="both">
@@ -43,20 +43,20 @@
         </li>{/each}
     </ol>
   </Part>
-  <Part title={worked.title} note={worked.note}>
+  <Part title={whatStillWorked.title} note={whatStillWorked.note}>
     <dl>
-      {#each worked.facts as { name, value }, index (index)}
+      {#each whatStillWorked.facts as { name, value }, index (index)}
         <dt class="sub">{name}</dt>
         <dd><Unbroken text={value} /></dd>
       {/each}
     </dl>
   </Part>
 </div>
-{@render before()}
+{@render earlierResults()}
 <div>
   <Fold title={words.clients} count={clients.length}>
     <FigureTable name={words.clients} rows={[words.clientColumns, ...clientRows]} />
-    {#if writes.why !== null}<p class="sub t12">{words.lastError(writes.why)}</p>{/if}
+    {#if lastWriteError !== null}<p class="sub t12">{words.lastError(lastWriteError)}</p>{/if}
   </Fold>
   {@render steps()}
 </div>

@@ -14,15 +14,15 @@ import { FileStepPlanner } from './file-steps.ts';
  * Builds the action `recover-quorum` from the key `recoverQuorum` of a recipe folder. It rebuilds the cluster from one
  * surviving node.
  */
-export function buildFolderRecoveryAction(file: RecipeFile, { steps, log }: FileRecovery): RecipeAction {
+export function buildFolderRecoveryAction(file: RecipeFile, { steps, log: logSpec }: FileRecovery): RecipeAction {
   const mainDatabase = getMainDatabase(file);
   return recoverQuorumAction({
-    comparedByFiles: [], // No database is compared by its files alone; `copies` compares the replicas.
-    // A failover manager's store describes the old members, so it is recreated instead of recovered.
+    comparedByFiles: [], // All comparisons go through `createComparer`.
+    // The databases that a failover manager needs describe the old members, so they are recreated instead of recovered.
     disposableDatabases: file.databases.flatMap(({ promotedBy }) => promotedBy?.needs ?? []),
     createComparer: (request) =>
       mainDatabase.kind === 'majority'
-        ? createLogComparer(mainDatabase.id, log)
+        ? createLogComparer(mainDatabase.id, logSpec)
         : new FolderReplicaComparer(file, request),
     steps: (request) => {
       const nodes = [request.node];
@@ -37,29 +37,29 @@ export function buildFolderRecoveryAction(file: RecipeFile, { steps, log }: File
 }
 
 /**
- * Creates a comparer that checks the log of a lost node (`source`) for writes beyond the survivor's index. The comparer
- * copies the log to the survivor, where the recipe's `lastWrite` script prints the index of its last write. The result
- * describes the missing writes, and is null if there are none.
- * Only what the survivor has applied counts as preserved, since a product may discard the rest of its log.
- * @param mainDatabaseId the main database, which is the only one that `log` describes
+ * Creates a comparer that checks whether a lost node (`source`) has writes that the survivor lacks. It copies the lost
+ * node's Raft log to the survivor, where the recipe's `lastWrite` script prints the index of the last write in it. That
+ * is compared with the index that the survivor has applied, since a product may discard log entries that it has not
+ * applied. The comparer returns a description of the missing writes, or null if there are none.
+ * @param logSpec where the main database stores its log, and how to read it. Null if the recipe does not say
  */
-const createLogComparer = (mainDatabaseId: string, log: FileRecovery['log']): ReplicaComparer => ({
+const createLogComparer = (mainDatabaseId: string, logSpec: FileRecovery['log']): ReplicaComparer => ({
   findMissingWrites: async (operator, { database, source, survivor }) => {
-    const unknownText = `It is not known whether ${source} has writes of ${database.short} that ${survivor} lacks`;
+    const notKnownSentence = `It is not known whether ${source} has writes of ${database.short} that ${survivor} lacks`;
     const survivorIndex = findReplica(database, survivor)?.index ?? null;
-    if (log === null || database.id !== mainDatabaseId) return unknownText;
-    if (survivorIndex === null) return `${unknownText}, since ${survivor} does not report its position`;
+    if (logSpec === null || database.id !== mainDatabaseId) return notKnownSentence;
+    if (survivorIndex === null) return `${notKnownSentence}, since ${survivor} does not report its position`;
     // Null if the folder does not exist, and undefined if it cannot be read.
-    const files = await tryRead(operator.folder(source, log.folder));
-    if (files === null) return null; // The lost node has no log folder, and so no writes.
-    if (files === undefined) return `${unknownText}, since its log cannot be read`;
-    const archive = gzipSync(await packTar([...files].map(([path, content]) => ({ path, content, mode: 0o600 }))), {
+    const logFiles = await tryRead(operator.folder(source, logSpec.folder));
+    if (logFiles === null) return null; // The lost node has no log folder, and so no writes.
+    if (logFiles === undefined) return `${notKnownSentence}, since its log cannot be read`;
+    const archive = gzipSync(await packTar([...logFiles].map(([path, content]) => ({ path, content, mode: 0o600 }))), {
       level: 1,
     });
     const { exitCode, stdout } = await operator.attempt(
-      scriptWithFolderCommand(survivor, { script: log.lastWrite }, `log-of-${source}.tar.gz`, archive),
+      scriptWithFolderCommand(survivor, { script: logSpec.lastWrite }, `log-of-${source}.tar.gz`, archive),
     );
-    if (exitCode !== 0 || !/^\d+$/.test(stdout.trim())) return `${unknownText}, since its log cannot be read`;
+    if (exitCode !== 0 || !/^\d+$/.test(stdout.trim())) return `${notKnownSentence}, since its log cannot be read`;
     const lastWriteIndex = Number(stdout);
     return lastWriteIndex <= survivorIndex
       ? null

@@ -12,7 +12,7 @@ export interface MessageOrigin extends Omit<PacketRow, 'bytes' | 'text'> {
 export interface CapturedMessage {
   readonly message: ProtocolMessage;
   readonly origin: MessageOrigin;
-  /** When the message was last retransmitted, or null. */
+  /** When the message was last retransmitted, or null if it never was. */
   resentMicros: number | null;
   ackedMicros: number | null;
 }
@@ -26,22 +26,23 @@ const maxSequenceDistanceBytes = 2 ** 28;
 
 /**
  * One direction of a captured TCP connection. It reassembles the stream, parses the protocol messages in it, and tracks
- * their retransmissions and acknowledgements. A position is a byte offset in the stream, which does not wrap around as
- * a sequence number does. A gap is a range of bytes that the capture has not seen.
+ * their retransmissions and acknowledgements.
+ * A *position* is a byte offset in the stream. Unlike a sequence number, it does not wrap around. A *gap* is a range of
+ * bytes that the capture has missed.
  */
 export class TcpFlow {
   readonly #stream: TcpStream<MessageOrigin>;
   #reader: MessageReader | null = null;
-  /** The messages that wait for their acknowledgement. `end` is the stream position after a message's last segment. */
-  #unacked: { readonly end: number; readonly seen: CapturedMessage }[] = [];
+  /** The messages that wait for their acknowledgement, each with the stream position after its last segment. */
+  #unackedMessages: { readonly end: number; readonly seen: CapturedMessage }[] = [];
   #lastSegmentEnd = 0;
   #isTls = false;
 
   constructor(
-    first: TcpSegment,
+    firstSegment: TcpSegment,
     private readonly knownPort: KnownPort | undefined,
   ) {
-    this.#stream = new TcpStream(dataSeq(first));
+    this.#stream = new TcpStream(getDataSeq(firstSegment));
   }
 
   /** Whether any segment began like a TLS record. */
@@ -50,11 +51,12 @@ export class TcpFlow {
   }
 
   /** Whether a segment belongs to this connection, and not to a new one between the same ports. */
-  owns(tcp: TcpSegment): boolean {
-    if (tcp.flag === 'SYN') return dataSeq(tcp) === this.#stream.firstSeq;
+  owns(segment: TcpSegment): boolean {
+    if (segment.flag === 'SYN') return getDataSeq(segment) === this.#stream.firstSeq;
     // A reset can carry any sequence number.
     return (
-      tcp.flag === 'RST' || Math.abs(this.#stream.toPosition(tcp.seq) - this.#lastSegmentEnd) < maxSequenceDistanceBytes
+      segment.flag === 'RST' ||
+      Math.abs(this.#stream.toPosition(segment.seq) - this.#lastSegmentEnd) < maxSequenceDistanceBytes
     );
   }
 
@@ -62,29 +64,32 @@ export class TcpFlow {
    * Processes a segment in this direction. Returns whether it is a retransmission, and the messages that it completes.
    */
   send(
-    tcp: TcpSegment,
+    segment: TcpSegment,
     origin: MessageOrigin,
   ): { readonly isRepeat: boolean; readonly messages: readonly CapturedMessage[] } {
-    const { payload } = tcp;
-    const seq = dataSeq(tcp);
-    if (payload.length === 0 || tcp.flag === 'RST') return { isRepeat: false, messages: [] };
+    const { payload } = segment;
+    const seq = getDataSeq(segment);
+    if (payload.length === 0 || segment.flag === 'RST') return { isRepeat: false, messages: [] };
     const isRepeat = this.#stream.has(seq);
     const start = this.#stream.toPosition(seq);
     this.#lastSegmentEnd = start + payload.length;
     this.#isTls ||= beginsTlsRecord(payload);
     // Mark the unacknowledged messages that end within the retransmitted segment.
     if (isRepeat)
-      for (const { end, seen } of this.#unacked)
+      for (const { end, seen } of this.#unackedMessages)
         if (start < end && end <= this.#lastSegmentEnd) seen.resentMicros = origin.micros;
     return { isRepeat, messages: this.#parseMessages(this.#stream.push(seq, payload, origin)) };
   }
 
-  /** Processes an acknowledgement from the other direction. Returns the messages that had waited behind a gap. */
+  /**
+   * Processes an acknowledgement from the other direction. If it acknowledges bytes that the capture has missed,
+   * returns the messages that were buffered behind that gap.
+   */
   acknowledge(ack: number, micros: number): readonly CapturedMessage[] {
     const messages = this.#parseMessages(this.#stream.acknowledge(ack));
     const ackedPosition = this.#stream.toPosition(ack);
-    for (const { end, seen } of this.#unacked) if (end <= ackedPosition) seen.ackedMicros = micros;
-    this.#unacked = this.#unacked.filter(({ end }) => end > ackedPosition);
+    for (const { end, seen } of this.#unackedMessages) if (end <= ackedPosition) seen.ackedMicros = micros;
+    this.#unackedMessages = this.#unackedMessages.filter(({ end }) => end > ackedPosition);
     return messages;
   }
 
@@ -97,17 +102,17 @@ export class TcpFlow {
     return chunks.flatMap(({ bytes, end, followsGap, tag: origin }) => {
       if (this.#reader === null || followsGap) this.#reader = createReader();
       return this.#reader.push(bytes).map((message) => {
-        const seen = { message, origin, resentMicros: null, ackedMicros: null };
-        this.#unacked.push({ end, seen });
-        if (this.#unacked.length > maxUnackedMessages) this.#unacked.shift();
-        return seen;
+        const capturedMessage = { message, origin, resentMicros: null, ackedMicros: null };
+        this.#unackedMessages.push({ end, seen: capturedMessage });
+        if (this.#unackedMessages.length > maxUnackedMessages) this.#unackedMessages.shift();
+        return capturedMessage;
       });
     });
   }
 }
 
 /** Returns the sequence number of a segment's first data byte. A SYN counts as one byte before the data. */
-const dataSeq = ({ seq, flag }: TcpSegment) => (flag === 'SYN' ? (seq + 1) >>> 0 : seq);
+const getDataSeq = ({ seq, flag }: TcpSegment) => (flag === 'SYN' ? (seq + 1) >>> 0 : seq);
 
 /**
  * Whether the payload starts with a TLS record header: a type from 20 to 23, a version from 3.1 to 3.3, and a possible
@@ -115,7 +120,9 @@ const dataSeq = ({ seq, flag }: TcpSegment) => (flag === 'SYN' ? (seq + 1) >>> 0
  */
 function beginsTlsRecord(payload: Buffer): boolean {
   const [type = 0, major, minor = 0] = payload;
-  const isHeader = payload.length >= 5 && type >= 20 && type <= 23 && major === 3 && minor >= 1 && minor <= 3;
+  const isKnownType = type >= 20 && type <= 23;
+  const isKnownVersion = major === 3 && minor >= 1 && minor <= 3;
+  const isHeader = payload.length >= 5 && isKnownType && isKnownVersion;
   const maxRecordBytes = 2 ** 14 + 2048;
   return isHeader && payload.readUInt16BE(3) <= maxRecordBytes;
 }

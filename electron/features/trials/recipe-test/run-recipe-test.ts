@@ -11,7 +11,7 @@ import { runCase } from './run-case.ts';
 export interface RunRecipeTestOptions extends Omit<LabFixtureOptions, 'nextName'> {
   /** How many labs run at the same time. */
   readonly jobs: number;
-  /** See `CaseContext.quick`. */
+  /** Skips the kills after which the headline promises nothing, which take longest. */
   readonly quick: boolean;
   /** Stops the test at the first case that fails, and leaves its lab as it is. */
   readonly keep: boolean;
@@ -27,24 +27,25 @@ export interface RecipeTestOutcome {
 }
 
 /**
- * Runs `quorate recipe test`: executes the cases of a plan in temporary labs, `jobs` at a time, and removes these labs,
- * even after a cancellation.
+ * Runs `quorate recipe test`: executes the cases of a plan in temporary labs, several in parallel, and removes these
+ * labs, even after a cancellation.
  */
 export async function runRecipeTest(plan: TestPlan, options: RunRecipeTestOptions): Promise<RecipeTestOutcome> {
   const startedAt = Date.now();
   await removeAbandonedLabs(options.backend, (text) => options.onProgress(null, text));
-  const names = await reserveTestLabNames();
-  const test = new RecipeTest(options, () => names.next());
+  const labNames = await reserveTestLabNames();
+  const test = new RecipeTest(options, () => labNames.next());
   // `{ error }` if the test was interrupted, and otherwise empty.
   const errorField = await test.run(plan).then(
     () => ({}),
     (error: unknown) => ({ error }),
   );
-  names.release();
+  labNames.release();
   const cases = listPlanCases(plan).map(
     ({ id, title }): CaseResult => test.results.get(id) ?? { id, title, result: 'not-run', seconds: 0, checks: [] },
   );
-  const passed = !('error' in errorField) && cases.every(({ result }) => result !== 'failed' && result !== 'not-run');
+  const wasInterrupted = 'error' in errorField;
+  const passed = !wasInterrupted && cases.every(({ result }) => result !== 'failed' && result !== 'not-run');
   return {
     ...errorField,
     report: { scope: plan.scope, passed, seconds: getElapsedSeconds(startedAt), cases, kept: test.kept },
@@ -52,12 +53,12 @@ export async function runRecipeTest(plan: TestPlan, options: RunRecipeTestOption
 }
 
 /**
- * Executes a plan. The basic cases run first, in one lab, and a failure among them ends the test. The series (lists of
- * cases that share a lab) are then spread over the parallel jobs.
+ * Executes a plan. The basic cases run first, in one lab, and a failure among them ends the test. The sequences (lists
+ * of cases that share a lab) are then spread over the parallel labs.
  */
 class RecipeTest {
   readonly results = new Map<string, CaseResult>();
-  /** The labs that were left in place after a failure, because of the option `keep`. */
+  /** The labs that were left in place because of `keepsFailedLab`. */
   readonly kept: string[] = [];
   /** The kills that have been tried, each with the id of its case, so that no other case repeats them. */
   readonly #triedKills = new Map<string, string>();
@@ -74,17 +75,17 @@ class RecipeTest {
     const combinedSignal = AbortSignal.any([signal, this.#stopController.signal]);
     // The scripts of all labs listen to this signal, and Node warns about more than ten listeners.
     setMaxListeners(Infinity, combinedSignal);
-    // Each of the parallel jobs has a fixture, which deploys and holds one lab at a time.
+    // Each fixture deploys and holds one lab at a time.
     const createFixture = () => new LabFixture({ ...this.options, nextName: this.nextName, signal: combinedSignal });
     const firstFixture = createFixture();
     const fixtures = [firstFixture, ...Array.from({ length: jobs - 1 }, createFixture)];
-    const pendingSeries = [...series];
-    const runPendingSeries = async (labFixture: LabFixture) => {
-      // The first fixture takes series from the front, since those can reuse the lab of the basic cases. The other
-      // fixtures begin with the long series at the end.
-      const takeNextSeries = () => (labFixture === firstFixture ? pendingSeries.shift() : pendingSeries.pop());
-      for (let caseSeries = takeNextSeries(); caseSeries !== undefined; caseSeries = takeNextSeries())
-        await this.#runSeries(labFixture, caseSeries);
+    const pendingSequences = [...series];
+    const runPendingSequences = async (labFixture: LabFixture) => {
+      // The first fixture takes sequences from the front, since those can reuse the lab of the basic cases. The other
+      // fixtures begin with the long sequences at the end.
+      const takeNextSequence = () => (labFixture === firstFixture ? pendingSequences.shift() : pendingSequences.pop());
+      for (let sequence = takeNextSequence(); sequence !== undefined; sequence = takeNextSequence())
+        await this.#runSequence(labFixture, sequence);
       await labFixture.discard();
     };
     const stopOthers = (error: unknown) => {
@@ -96,25 +97,27 @@ class RecipeTest {
         const result = await this.#runCase(firstFixture, basicCase);
         if (result === 'failed') return;
       }
-      await waitForAll(fixtures.map((labFixture) => runPendingSeries(labFixture).catch(stopOthers)));
+      await waitForAll(fixtures.map((labFixture) => runPendingSequences(labFixture).catch(stopOthers)));
     } catch (error) {
-      // A cancellation that did not come from the user is the test stopping itself to keep a failed lab.
+      // If the user has not cancelled, `cancelled` comes from `#stopAndKeepLab`, and is no error.
       if (signal.aborted || toWireError(error).code !== 'cancelled') throw error;
     } finally {
       await waitForAll(fixtures.map((labFixture) => labFixture.discard()));
     }
   }
 
-  async #runSeries(labFixture: LabFixture, { cases, usesUpLab }: CaseSeries): Promise<void> {
+  async #runSequence(labFixture: LabFixture, { cases, usesUpLab }: CaseSeries): Promise<void> {
     for (const testCase of cases) await this.#runCase(labFixture, testCase);
     if (usesUpLab) await labFixture.discard();
   }
 
-  /** Runs a case and records its result. After a failure, it discards the lab, or with `keep` stops the test. */
+  /**
+   * Runs a case and records its result. After a failure, it discards the lab, or with `keepsFailedLab` stops the test.
+   */
   async #runCase(labFixture: LabFixture, testCase: RecipeTestCase): Promise<CaseResult['result']> {
     const { recipe, quick, keep, signal, onProgress, onCase } = this.options;
     if (signal.aborted || this.#stopController.signal.aborted) throw new LabError('cancelled', 'Cancelled.');
-    const note = (text: string) => onProgress(testCase.id, text);
+    const reportProgress = (text: string) => onProgress(testCase.id, text);
     const outcome = await runCase(
       testCase,
       {
@@ -123,7 +126,7 @@ class RecipeTest {
         quick,
         triedKills: this.#triedKills,
         skipsSlowKills: false,
-        note,
+        note: reportProgress,
         onJudgedMoment: () => undefined,
       },
       signal,

@@ -9,8 +9,8 @@ import { parseTransactResults, getSelectedRows } from './canary-rows.ts';
 /** The addresses on which an OVSDB server is configured to listen. */
 export interface OvsdbListeners {
   /**
-   * The remotes as `ovsdb-server/list-remotes` prints them, e.g. `ptcp:6641:0.0.0.0`, or
-   * `db:OVN_Northbound,NB_Global,connections` if they come from the table.
+   * The listen addresses as `ovsdb-server/list-remotes` prints them, e.g. `ptcp:6641:0.0.0.0`. The entry
+   * `db:OVN_Northbound,NB_Global,connections` stands for those in the database's table `Connection`.
    */
   readonly remotes: readonly string[];
   /** The rows of the table `Connection`. */
@@ -32,13 +32,13 @@ export async function readListeners(
     return session.call(method, params, requestTimeoutMs * sockets.timeoutFactor).finally(() => session.close());
   };
   try {
-    const [remotes, selected] = await Promise.all([
+    const [remotesResponse, selectResponse] = await Promise.all([
       request(database.ctl, 'ovsdb-server/list-remotes', []),
       request(database.socket, 'transact', [database.name, { op: 'select', table: 'Connection', where: [] }]),
     ]);
-    const rows: readonly OvsdbRow[] = getSelectedRows(parseTransactResults(selected)[0]);
+    const rows: readonly OvsdbRow[] = getSelectedRows(parseTransactResults(selectResponse)[0]);
     return {
-      remotes: readStringColumn(remotes).split('\n'),
+      remotes: readStringColumn(remotesResponse).split('\n'),
       connections: rows.map((row) => ({
         uuid: readUuidColumn(row['_uuid'])[0] ?? '',
         target: readStringColumn(row['target']),

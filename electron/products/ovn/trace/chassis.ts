@@ -8,18 +8,20 @@ import type { MatchedFlow, DatapathTraversal } from './trace-output.ts';
  * Finds the node on which a router handles a traced packet. A distributed router works on every node, but a gateway
  * works on one chassis only. The gateway is either the whole router (`pinnedTo`), or a gateway port that the packet
  * uses.
- * Returns that chassis's `node`, and as `fault` why the chassis cannot handle the packet. Both are null for a switch,
- * and for a packet that uses no gateway.
  * @param ingress the port by which the packet enters, with the switch or router that owns it
- * @param passage the flows that the packet has matched in that switch or router, according to ovn-trace
+ * @param traversal the flows that the packet has matched in that switch or router, according to ovn-trace
+ * @returns the node of the gateway's chassis, and why that chassis cannot handle the packet, if so. Both are null if
+ *   the packet uses no gateway
  */
 export function locateGatewayChassis(
   ingress: OwnedPort,
-  passage: DatapathTraversal,
+  traversal: DatapathTraversal,
 ): { readonly node: string | null; readonly fault: string | null } {
   if (ingress.kind === 'switch') return { node: null, fault: null };
-  // `passage.gateway` is the gateway port by which the packet leaves. A packet from outside enters by one instead.
-  const gatewayPort = ingress.owner.ports.find(({ name }) => name === (passage.gateway ?? findIngressGateway(passage)));
+  // `traversal.gateway` is the gateway port by which the packet leaves OVN. A packet from outside enters by one
+  // instead.
+  const gatewayPortName = traversal.gateway ?? findIngressGateway(traversal);
+  const gatewayPort = ingress.owner.ports.find(({ name }) => name === gatewayPortName);
   const gatewayChassis = ingress.owner.pinnedTo ?? (gatewayPort === undefined ? null : findActiveChassis(gatewayPort));
   if (gatewayChassis === null)
     return {
@@ -38,9 +40,9 @@ const parseResidentGateway = (flow: MatchedFlow | undefined) =>
   /(?<!!)is_chassis_resident\("cr-(.*?)"\)/.exec(flow?.match ?? '')?.[1];
 
 /**
- * Finds the gateway port whose chassis receives a packet from outside OVN. The flow that translates the destination
- * decides, or else the flow that admits the packet to the router. Returns undefined if that flow is not tied to a
- * gateway, as for a floating address that the workload's own node serves.
+ * Finds the gateway port by which a packet from outside OVN enters a router. It is named in the DNAT flow, or if there
+ * is none, in the admission flow. Returns undefined if that flow names no gateway, as for a floating address that the
+ * workload's own node serves.
  */
 function findIngressGateway({ flows }: DatapathTraversal): string | undefined {
   const dnat = flows.find(({ stage, actions }) => stage === 'lr_in_dnat' && /^ct_dnat\w*\(/m.test(actions));
@@ -68,62 +70,65 @@ export function explainRemoteLoadBalancer(
 }
 
 /**
- * Returns the chassis that carries the traffic of a gateway port. Normally this is `activeOn`, which the Southbound
- * records. After a failure, the nodes switch to another chassis at once, using BFD. The Southbound may only record that
- * after it has elected a new leader. So if the recorded chassis has failed, the first healthy one is returned.
+ * Returns the chassis that carries the traffic of a gateway port. Normally this is the one that the Southbound records.
+ * If that one has failed, the first healthy one is returned: the nodes fail over at once, using BFD, but the Southbound
+ * may have to elect a leader before it can record that.
  */
-function findActiveChassis({ activeOn, gateways }: RouterPort): ChassisPlace | null {
+function findActiveChassis({ activeOn: recordedChassis, gateways: candidates }: RouterPort): ChassisPlace | null {
   const hasFailed =
-    activeOn?.runs === false || gateways.some(({ chassis, bfd }) => chassis === activeOn?.chassis && bfd === 'down');
-  if (!hasFailed) return activeOn;
-  return gateways.find(({ runs, bfd }) => runs && bfd === 'up') ?? activeOn;
+    recordedChassis?.runs === false ||
+    candidates.some(({ chassis, bfd }) => chassis === recordedChassis?.chassis && bfd === 'down');
+  if (!hasFailed) return recordedChassis;
+  return candidates.find(({ runs: isRunning, bfd }) => isRunning && bfd === 'up') ?? recordedChassis;
 }
 
 /**
  * Stops the packet at a hop that it would reach through a broken tunnel: one that is down, or is set up on only one of
- * the two nodes. A switch with a localnet port (a connection to a physical network) uses no tunnels.
- * @param drafts the hops of the trace, each with `stops` for whether the packet ends there
+ * the two nodes. A switch with a localnet port uses no tunnels.
  */
 export function stopAtBrokenTunnels(
   network: LogicalNetwork,
   tunnels: readonly TunnelView[],
-  drafts: readonly HopDraft[],
+  hops: readonly HopDraft[],
 ): readonly HopDraft[] {
   const localnetSwitchIds = new Set(
     network.switches.filter(({ ports }) => ports.some(({ type }) => type === 'localnet')).map(({ id }) => id),
   );
   // The node that the packet is on. It is null while that is unknown, and after a switch that uses no tunnels.
   let currentNode: string | null = null;
-  return drafts.map((draft) => {
-    const [from, to] = [currentNode, draft.node];
-    currentNode = localnetSwitchIds.has(draft.id) ? null : (to ?? currentNode);
+  return hops.map((hop) => {
+    const [from, to] = [currentNode, hop.node];
+    currentNode = localnetSwitchIds.has(hop.id) ? null : (to ?? currentNode);
     const needsNoTunnel = from === null || to === null || from === to;
-    const mayStopAlready = draft.stops !== false;
-    if (needsNoTunnel || mayStopAlready) return draft;
-    const ends = [from, to];
-    const state = tunnels.find((one) => ends.includes(one.from) && ends.includes(one.to))?.state;
-    if (state !== 'down' && state !== 'half') return draft;
+    const mayStopAlready = hop.stops === true || hop.stops === 'maybe';
+    if (needsNoTunnel || mayStopAlready) return hop;
+    const tunnelEnds = [from, to];
+    const state = tunnels.find((one) => tunnelEnds.includes(one.from) && tunnelEnds.includes(one.to))?.state;
+    if (state !== 'down' && state !== 'half') return hop;
     const tunnelFault = state === 'down' ? 'is down' : 'is only set up on one of them';
-    return { ...draft, text: `The tunnel between ${from} and ${to} ${tunnelFault}`, stops: true };
+    return { ...hop, text: `The tunnel between ${from} and ${to} ${tunnelFault}`, stops: true };
   });
 }
 
 /**
  * Stops the packet at a localnet port if the node that uses this port has no bridge for its physical network. A
- * localnet port is on no node itself. As the first hop, it is used by the first node on the path, and otherwise by the
- * last.
+ * localnet port is on no node itself. If it is the first hop, the first node on the path uses it. Otherwise the last
+ * node does.
  */
-export function stopAtMissingMappings(network: LogicalNetwork, drafts: readonly HopDraft[]): readonly HopDraft[] {
+export function stopAtMissingMappings(network: LogicalNetwork, hops: readonly HopDraft[]): readonly HopDraft[] {
+  // Only localnet ports have `mappedOn`: the nodes that have a bridge for the port's physical network.
   const localnetPorts = network.switches.flatMap(({ ports }) => ports.filter(({ mappedOn }) => mappedOn !== undefined));
-  // The nodes on the path, in order. A hop that stops the packet on no node, such as a gateway without a chassis,
-  // counts as null. If null is at an end of the list, no bridge is checked at that end.
-  const nodes = drafts.filter(({ node, stops }) => node !== null || stops === true).map(({ node }) => node);
-  const [entryNode, exitNode] = [nodes.at(0), nodes.at(-1)];
-  return drafts.map((draft, index) => {
-    const localnetPort = localnetPorts.find(({ id }) => id === draft.id);
+  // A hop can stop the packet on no node, e.g. a gateway without a chassis. If such a hop comes first or last, the node
+  // at that end of the path is null, and is not checked.
+  const nodesOnPath = hops.filter(({ node, stops }) => node !== null || stops === true).map(({ node }) => node);
+  const [entryNode, exitNode] = [nodesOnPath.at(0), nodesOnPath.at(-1)];
+  return hops.map((hop, index) => {
+    const localnetPort = localnetPorts.find(({ id }) => id === hop.id);
     const node = index === 0 ? entryNode : exitNode;
-    if (localnetPort === undefined || node == null || localnetPort.mappedOn?.includes(node)) return draft;
+    if (localnetPort === undefined || node == null) return hop;
+    const hasBridge = localnetPort.mappedOn?.includes(node);
+    if (hasBridge) return hop;
     const text = `${node} has no bridge for the network ${localnetPort.options['network_name'] ?? ''} in its ovn-bridge-mappings`;
-    return { ...draft, text, stops: true };
+    return { ...hop, text, stops: true };
   });
 }

@@ -21,30 +21,27 @@
   import { isTouchingRect, diagramZoomRange } from './viewports.ts';
 
   /**
-   * The diagram in the Network view. It renders the visible figures as SVG: boxes (switches and routers) and the lines
-   * between them. A figure's targets are its selectable parts, such as a port's row. xyflow does the panning and
-   * zooming, and this component handles selection, the keyboard and export.
+   * The diagram in the Network view. It renders the visible *figures* as SVG: boxes (switches and routers) and the
+   * lines between them. A figure's *targets* are its selectable parts, such as a port's row. The library xyflow does
+   * the panning and zooming, and this component handles selection, the keyboard and export.
    */
   interface Props {
     picture: LaidOutDiagram;
     /** The height of the notes that cover the diagram's upper edge, in CSS pixels. */
-    above: number;
+    coveredTopPx: number;
     /** Further buttons, shown beside the zoom controls. */
-    tools: Snippet;
+    extraButtons: Snippet;
   }
-  let { picture, above, tools }: Props = $props();
+  let { picture, coveredTopPx, extraButtons }: Props = $props();
 
   const shell = getShell();
   const lab = getLab();
   const network = getNetwork();
   const words = networkWords.view;
   const layout = $derived(picture.layout);
-  /**
-   * The height, in CSS pixels, of the diagram's lower edge that the flight recorder's list of events covers while the
-   * past is shown.
-   */
-  const below = $derived(lab.past.cursor === null ? 0 : 40);
-  const framing = $derived({ layout, above, below });
+  /** In CSS pixels. While the past is shown, the flight recorder's list of events covers the diagram's lower edge. */
+  const coveredBottomPx = $derived(lab.past.cursor === null ? 0 : 40);
+  const framing = $derived({ layout, above: coveredTopPx, below: coveredBottomPx });
   const flow = useSvelteFlow();
   const camera = new DiagramCamera(
     () => framing,
@@ -52,10 +49,11 @@
   );
   $effect(camera.follow);
 
+  const isMeasured = $derived(camera.width !== 0);
   let element = $state<HTMLElement | null>(null);
   let lastFocusedKey = $state<string | null>(null);
   const allFigures = $derived(listPlacedFigures(picture));
-  const scale = $derived(getTextScale(camera.renderedRegion.zoom));
+  const textScale = $derived(getTextScale(camera.renderedRegion.zoom));
   /**
    * The diagram is a single tab stop. This is the figure that holds it: the one focused last, or else the first box.
    */
@@ -65,7 +63,7 @@
   );
   /** The target that is the tab stop: the one focused last if it is still drawn, or else the figure's main target. */
   const tabStopKey = $derived(
-    tabStopFigure?.draw(scale).targets.find(({ key }) => key === lastFocusedKey)?.key ?? tabStopFigure?.key ?? null,
+    tabStopFigure?.draw(textScale).targets.find(({ key }) => key === lastFocusedKey)?.key ?? tabStopFigure?.key ?? null,
   );
   const selectedFigure = $derived(allFigures.find(({ ids }) => ids.includes(lab.selectedObjectId ?? '')));
   /**
@@ -80,9 +78,9 @@
     ),
   );
 
-  // The selected object to pan to. A port of a large switch only gets its row in the next layout, so this stays null
-  // until a figure contains the object.
-  const idToReveal = $derived(selectedFigure === undefined || camera.width === 0 ? null : lab.selectedObjectId);
+  // The selected object to pan to. Null until a figure contains it: a large switch only shows a selected port after the
+  // next layout.
+  const idToReveal = $derived(selectedFigure === undefined || !isMeasured ? null : lab.selectedObjectId);
   $effect(() => {
     const id = idToReveal;
     if (id === null) return;
@@ -101,7 +99,7 @@
    * Identifies the trace that is shown, so that the camera frames each trace once. Empty if there is nothing to frame.
    */
   const traceKey = $derived(
-    camera.width === 0 || tracedBoxes.length === 0
+    !isMeasured || tracedBoxes.length === 0
       ? ''
       : [network.trace.current?.at, ...tracedBoxes.map(({ id }) => id)].join(' '),
   );
@@ -109,7 +107,8 @@
     if (traceKey === '') return;
     untrack(() => {
       const boxes = tracedBoxes.flatMap(({ id }) => layout.boxes.get(id) ?? []);
-      camera.frame(getEnclosingRect(boxes.flatMap((box) => [box, { x: box.x + box.width, y: box.y + box.height }])));
+      const oppositeCorners = boxes.flatMap((box) => [box, { x: box.x + box.width, y: box.y + box.height }]);
+      camera.frame(getEnclosingRect(oppositeCorners));
     });
   });
 
@@ -119,44 +118,41 @@
    */
   function onclick({ target }: MouseEvent): void {
     const clickedElement = target instanceof Element ? target.closest<SVGElement>('[data-select]') : null;
-    const { select, key } = clickedElement?.dataset ?? {};
-    if (select === undefined || key === undefined) return;
+    const { select: objectId, key } = clickedElement?.dataset ?? {};
+    if (objectId === undefined || key === undefined) return;
     lastFocusedKey = key;
-    network.select(select);
+    network.select(objectId);
   }
 
   function selectAndFocus(target: FigureTarget | undefined): void {
     if (target === undefined) return;
     lastFocusedKey = target.key;
     lab.selectObject(target.ids[0]);
-    camera.reveal(target.bounds, false);
+    camera.reveal(target.bounds, /* isPortRow */ false);
     void tick().then(() => element?.querySelector<SVGElement>('rect[tabindex="0"]')?.focus({ preventScroll: true }));
   }
 
-  /**
-   * Handles the same keys as a node in the Cluster view: `neighbour` moves to the nearest target in an arrow's
-   * direction, `ends` moves to the first or last target, and the zoom and pan keys move the camera. The remaining
-   * shortcut selects the focused object.
-   */
+  /** Handles the keyboard shortcuts, which are the same as for a node on the canvas. */
   function onkeydown(event: KeyboardEvent): void {
-    const { select, key } = event.target instanceof SVGElement ? event.target.dataset : {};
+    const { select: objectId, key } = event.target instanceof SVGElement ? event.target.dataset : {};
     const shortcut = findShortcut('node', event);
-    if (select === undefined || key === undefined || shortcut === null || shortcut === 'menu') return;
+    if (objectId === undefined || key === undefined || shortcut === null || shortcut === 'menu') return;
     event.preventDefault();
     event.stopPropagation();
-    const listTargets = (figures: typeof allFigures) => figures.flatMap((figure) => figure.draw(scale).targets);
+    const listTargets = (figures: typeof allFigures) => figures.flatMap((figure) => figure.draw(textScale).targets);
     if (shortcut === 'neighbour') {
       const targets = listTargets(allFigures);
       const centreByKey = new Map(targets.map((target) => [target.key, getRectCentre(target.bounds)]));
       const neighbourKey = findNearestNode(centreByKey, key, getArrowDirection(event));
       selectAndFocus(targets.find((target) => target.key === neighbourKey));
     } else if (shortcut === 'ends') {
+      // Home moves to the first target, and End to the last.
       const boxTargets = listTargets(allFigures.filter(({ kind }) => kind !== 'line'));
       selectAndFocus(boxTargets.at(event.key === 'Home' ? 0 : -1));
     } else if (shortcut === 'pan') camera.panBy(...getPanOffset(getArrowDirection(event)));
     else if (shortcut === 'zoom') camera.zoomBy(event.key === '-' ? 0.8 : 1.25);
     else if (shortcut === 'fit') camera.fit();
-    else network.select(select);
+    else network.select(objectId);
   }
 
   const exportItems = (['svg', 'png'] as const).map((format) => ({
@@ -209,7 +205,7 @@
         <svg role="presentation" style:scale={camera.renderedRegion.zoom}>
           {#each renderedFigures as figure (figure.key)}<Figure
               placed={figure}
-              {scale}
+              scale={textScale}
               selected={lab.selectedObjectId}
               focused={tabStopKey}
             />{/each}
@@ -219,7 +215,7 @@
   </SvelteFlow>
   <div class="tools">
     <ZoomButtons zoom={camera.viewport.zoom} zoomBy={(factor) => camera.zoomBy(factor)} fit={() => camera.fit()} />
-    {@render tools()}
+    {@render extraButtons()}
     <Menu items={exportItems} name={words.export} kind="plain" align="start">
       {#snippet trigger()}<Icon icon={Download} />{/snippet}
     </Menu>

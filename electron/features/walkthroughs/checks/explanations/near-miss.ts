@@ -7,12 +7,14 @@ import { distance } from 'fastest-levenshtein';
 export function isNearMiss(expected: string, actual: string): boolean {
   const maxNameLength = 64;
   if (expected === actual || expected === '' || Math.max(expected.length, actual.length) > maxNameLength) return false;
-  const digits = (name: string) => name.replaceAll(/\D/g, '');
-  if (digits(expected) !== '' && digits(actual) !== '' && digits(expected) !== digits(actual)) return false;
+  const extractDigits = (name: string) => name.replaceAll(/\D/g, '');
+  const bothHaveDigits = extractDigits(expected) !== '' && extractDigits(actual) !== '';
+  if (bothHaveDigits && extractDigits(expected) !== extractDigits(actual)) return false;
   const [a, b] = [expected.toLowerCase(), actual.toLowerCase()];
-  const hasSameLetters = [...a].toSorted().join('') === [...b].toSorted().join('');
-  const edits = distance(a, b);
-  // One edit for every three characters, and at most two. Two swapped letters count as two edits.
+  const isAnagram = [...a].toSorted().join('') === [...b].toSorted().join('');
+  const editDistance = distance(a, b);
+  // Allow one edit for every three characters, and at most two. Swapping two letters takes two edits, and is allowed at
+  // any length.
   const maxEdits = Math.min(2, Math.floor(a.length / 3));
-  return edits <= maxEdits || (hasSameLetters && edits <= 2);
+  return editDistance <= maxEdits || (isAnagram && editDistance <= 2);
 }

@@ -27,33 +27,36 @@ export interface ChassisWarningInputs extends ChassisContext {
 }
 
 /**
- * Returns the warnings about nodes that do not work as a chassis, and about tunnels that are down between nodes that
- * do. A tunnel to a broken chassis gets no warning, since the warning about the chassis explains it.
+ * Returns the warnings about nodes that do not work as a chassis, and about broken tunnels between the other nodes. A
+ * tunnel to a broken chassis gets no warning, since the warning about the chassis explains it.
  * @param isDue debounces a problem: it tells whether the problem has persisted long enough to be reported
  */
 export function listChassisWarnings(inputs: ChassisWarningInputs, isDue: IsDue): readonly Warning[] {
   const { chassis, tunnels, southboundWorks } = inputs;
+  // The chassis that have no problem, are only briefly behind, or only suffer from an outage of the Southbound.
   const workingChassis = new Map<string, ChassisFacts>();
   const warnings = chassis.flatMap((facts): readonly Warning[] => {
     const problem = findProblem(inputs, facts);
-    const needsSouthbound = ['disconnected', 'unregistered', 'behind'].includes(problem?.kind ?? '');
-    if (problem === null || (needsSouthbound && !southboundWorks)) {
+    const dependsOnSouthbound = ['disconnected', 'unregistered', 'behind'].includes(problem?.kind ?? '');
+    if (problem === null || (dependsOnSouthbound && !southboundWorks)) {
       workingChassis.set(facts.node, facts);
       return [];
     }
-    const kind = getDebounceKind(problem);
-    // The problem `behind` means that a chassis has not applied the latest configuration, and `has` is the sequence
-    // number (`nb_cfg`) that it has confirmed. That number is part of the debounce key, so a chassis that is slow but
-    // makes progress restarts the delay.
-    const debounceKey = `${facts.node} ${problem.kind === 'behind' ? problem.confirmedCfg : kind}`;
-    const isBacklog = problem.kind === 'behind';
-    if (!isDue(debounceKey, kind, [facts], isBacklog)) {
-      if (isBacklog) workingChassis.set(facts.node, facts);
+    const debounceKind = getDebounceKind(problem);
+    // A chassis that is `behind` has not applied the latest configuration. The debounce key has the sequence number
+    // that it has confirmed, so a chassis that is slow but makes progress restarts the delay.
+    const debounceKey = `${facts.node} ${problem.kind === 'behind' ? problem.confirmedCfg : debounceKind}`;
+    const isBehind = problem.kind === 'behind';
+    if (!isDue(debounceKey, debounceKind, [facts], isBehind)) {
+      if (isBehind) workingChassis.set(facts.node, facts);
       return [];
     }
-    // An empty `peers` list leaves the warning out while the node's link to a leader is cut, which explains it.
-    const peers = needsSouthbound ? { peers: [] } : {};
-    return [{ code: 'chassis/not-working', ...explainChassis(inputs, facts, problem), node: facts.node, ...peers }];
+    // With `peers: []`, the warning is suppressed while the node's link to any leader is cut, since the cut explains
+    // it.
+    const suppressionByCut = dependsOnSouthbound ? { peers: [] } : {};
+    return [
+      { code: 'chassis/not-working', ...explainChassis(inputs, facts, problem), node: facts.node, ...suppressionByCut },
+    ];
   });
   const brokenTunnels = tunnels.filter(({ from, to, state }) => {
     const workingEnds = [workingChassis.get(from), workingChassis.get(to)].filter((end) => end !== undefined);
@@ -62,15 +65,15 @@ export function listChassisWarnings(inputs: ChassisWarningInputs, isDue: IsDue):
     if (workingEnds.length < 2 || !isBroken) return false;
     return isDue(`${from} ${to} ${state}`, state, workingEnds);
   });
-  return [...warnings, ...tunnelWarnings(inputs, brokenTunnels)];
+  return [...warnings, ...listTunnelWarnings(inputs, brokenTunnels)];
 }
 
 /** Returns the most fundamental problem of a chassis, or null if it works. */
 function findProblem(context: ChassisContext, chassis: ChassisFacts): ChassisProblem | null {
   const { fault, registered, lag, settings } = chassis;
   if (fault !== null) return fault;
-  const quote = findVersionMismatchLine(context, chassis);
-  if (quote !== null) return { kind: 'other-version', quote };
+  const mismatchLine = findVersionMismatchLine(context, chassis);
+  if (mismatchLine !== null) return { kind: 'other-version', quote: mismatchLine };
   if (isOlderThanNorthd(context, chassis)) return { kind: 'older' };
   const lacksTunnelSettings =
     settings !== null && !(settings.has('ovn-encap-ip') && encapTypes.test(settings.get('ovn-encap-type') ?? ''));
@@ -81,8 +84,8 @@ function findProblem(context: ChassisContext, chassis: ChassisFacts): ChassisPro
 }
 
 /**
- * Selects the entry of `debounceMs` (daemons/delays.ts) that says how long a problem must persist before it is
- * reported. The delays grow from `certain`, which is none, through `absent` and `busy` to `slow`.
+ * Selects how long a problem must persist before it is reported. From shortest to longest, the delays are `certain`
+ * (none), `absent`, `busy` and `slow`.
  */
 function getDebounceKind({ kind }: ChassisProblem): Parameters<IsDue>[1] {
   if (kind === 'paused' || kind === 'frozen' || kind === 'other-version' || kind === 'older' || kind === 'other-bridge')
@@ -95,15 +98,19 @@ function getDebounceKind({ kind }: ChassisProblem): Parameters<IsDue>[1] {
  * Groups broken tunnels into one warning per suspected node. A node with wrong tunnel settings is blamed first,
  * otherwise the node that most of the tunnels share, since the cause is usually there.
  */
-function tunnelWarnings(inputs: ChassisWarningInputs, brokenTunnels: readonly TunnelView[]): readonly Warning[] {
-  const peers = new Map<string, string[]>();
+function listTunnelWarnings(inputs: ChassisWarningInputs, brokenTunnels: readonly TunnelView[]): readonly Warning[] {
+  const unreachablePeersByNode = new Map<string, string[]>();
   for (const { from, to } of brokenTunnels) {
-    peers.set(to, [...(peers.get(to) ?? []), from]);
-    peers.set(from, [...(peers.get(from) ?? []), to]);
+    unreachablePeersByNode.set(to, [...(unreachablePeersByNode.get(to) ?? []), from]);
+    unreachablePeersByNode.set(from, [...(unreachablePeersByNode.get(from) ?? []), to]);
   }
-  const [suspect] = [...peers]
+  const [suspect] = [...unreachablePeersByNode]
     .map(([node, others]) => ({ node, others, advice: suggestEncapRepair(inputs, node) }))
-    .toSorted((a, b) => Number(b.advice !== null) - Number(a.advice !== null) || b.others.length - a.others.length);
+    .toSorted((a, b) => {
+      const wrongSettingsFirst = Number(b.advice !== null) - Number(a.advice !== null);
+      const mostTunnelsFirst = b.others.length - a.others.length;
+      return wrongSettingsFirst || mostTunnelsFirst;
+    });
   if (suspect === undefined) return [];
   const { node, others, advice } = suspect;
   const noun = others.length === 1 ? 'tunnel' : 'tunnels';
@@ -115,5 +122,5 @@ function tunnelWarnings(inputs: ChassisWarningInputs, brokenTunnels: readonly Tu
     node,
   };
   const remainingTunnels = brokenTunnels.filter(({ from, to }) => from !== node && to !== node);
-  return [warning, ...tunnelWarnings(inputs, remainingTunnels)];
+  return [warning, ...listTunnelWarnings(inputs, remainingTunnels)];
 }

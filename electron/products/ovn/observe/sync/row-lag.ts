@@ -21,20 +21,20 @@ export interface RowDifference {
 
 /**
  * Compares the rows of a replica with those of its source.
- * @param exclude tables that are not replicated, e.g. `OVN_Northbound:Address_Set`
+ * @param excludedTables tables that are not replicated, e.g. `OVN_Northbound:Address_Set`
  */
 export function diffOvsdbRows(
-  source: OvsdbRowDigests,
+  sourceRows: OvsdbRowDigests,
   replicaRows: OvsdbRowDigests,
-  exclude: readonly string[] = [],
+  excludedTables: readonly string[] = [],
 ): RowDifference {
-  const excluded = tableNames(exclude);
+  const excludedNames = stripDatabaseNames(excludedTables);
   const select = (rows: OvsdbRowDigests, matches: (uuid: string, row: OvsdbRowDigest) => boolean) =>
-    [...rows].filter(([uuid, row]) => !excluded.has(row.table) && matches(uuid, row)).map(([, row]) => row);
+    [...rows].filter(([uuid, row]) => !excludedNames.has(row.table) && matches(uuid, row)).map(([, row]) => row);
   return {
-    missing: select(source, (uuid) => !replicaRows.has(uuid)),
-    changed: select(source, (uuid, row) => replicaRows.has(uuid) && replicaRows.get(uuid)?.digest !== row.digest),
-    surplus: select(replicaRows, (uuid) => !source.has(uuid)),
+    missing: select(sourceRows, (uuid) => !replicaRows.has(uuid)),
+    changed: select(sourceRows, (uuid, row) => replicaRows.has(uuid) && replicaRows.get(uuid)?.digest !== row.digest),
+    surplus: select(replicaRows, (uuid) => !sourceRows.has(uuid)),
   };
 }
 
@@ -49,29 +49,28 @@ export class RowLagMeter {
   #differingSince = new Map<string, Millis>();
 
   /**
-   * Compares the rows and updates how long each has differed.
-   * @param exclude tables that are not replicated
-   * @returns `rows`: how many rows the backup is behind. `lagging`: how many of them have differed for
-   *   {@link catchUpTimeoutMs}. `young`: whether some have differed for less than that, so that this should be called
-   *   again soon
+   * Compares the rows, and updates how long each has differed. A row is *overdue* after {@link catchUpTimeoutMs}. A
+   * recheck is needed while some rows differ but are not overdue yet.
+   * @param excludedTables tables that are not replicated
    */
   measure(
-    source: OvsdbRowDigests,
+    sourceRows: OvsdbRowDigests,
     replicaRows: OvsdbRowDigests,
-    exclude: readonly string[],
+    excludedTables: readonly string[],
     now: Millis,
   ): { readonly rows: number; readonly lagging: number; readonly young: boolean } {
-    const excluded = tableNames(exclude);
+    const excludedNames = stripDatabaseNames(excludedTables);
     const differingSince = new Map<string, Millis>();
     const noteDifference = (key: string) => differingSince.set(key, this.#differingSince.get(key) ?? now);
-    for (const [uuid, row] of source)
-      if (!excluded.has(row.table) && replicaRows.get(uuid)?.digest !== row.digest)
+    for (const [uuid, row] of sourceRows)
+      if (!excludedNames.has(row.table) && replicaRows.get(uuid)?.digest !== row.digest)
         noteDifference(`${uuid} ${row.digest}`);
-    for (const [uuid, row] of replicaRows) if (!excluded.has(row.table) && !source.has(uuid)) noteDifference(uuid);
+    for (const [uuid, row] of replicaRows)
+      if (!excludedNames.has(row.table) && !sourceRows.has(uuid)) noteDifference(uuid);
     this.#differingSince = differingSince;
     const countOlderThan = (ageMs: number) => [...differingSince.values()].filter((at) => now - at >= ageMs).length;
-    const lagging = countOlderThan(catchUpTimeoutMs);
-    return { rows: countOlderThan(replicationGraceMs), lagging, young: lagging < differingSince.size };
+    const overdueRows = countOlderThan(catchUpTimeoutMs);
+    return { rows: countOlderThan(replicationGraceMs), lagging: overdueRows, young: overdueRows < differingSince.size };
   }
 }
 
@@ -80,13 +79,13 @@ export class RowLagMeter {
  * @param maxListed how many rows are named
  */
 export function describeOvsdbRows(rows: readonly OvsdbRowDigest[], maxListed = 3): string {
-  const named = rows.toSorted((a, b) => Number(b.name !== '') - Number(a.name !== '')).slice(0, maxListed);
-  const labels = named.map(({ table, name }) => (name === '' ? table : `${table} ${name}`));
-  const unlistedCount = rows.length - named.length;
+  const listedRows = rows.toSorted((a, b) => Number(b.name !== '') - Number(a.name !== '')).slice(0, maxListed);
+  const labels = listedRows.map(({ table, name }) => (name === '' ? table : `${table} ${name}`));
+  const unlistedCount = rows.length - listedRows.length;
   return `${rows.length} ${rows.length === 1 ? 'row' : 'rows'}: ${labels.join(', ')}${unlistedCount > 0 ? ` and ${unlistedCount} more` : ''}`;
 }
 
 /** Strips the database from qualified table names, e.g. `Address_Set` from `OVN_Northbound:Address_Set`. */
-function tableNames(exclude: readonly string[]): ReadonlySet<string | undefined> {
-  return new Set(exclude.map((table) => table.split(':').at(-1)));
+function stripDatabaseNames(excludedTables: readonly string[]): ReadonlySet<string | undefined> {
+  return new Set(excludedTables.map((table) => table.split(':').at(-1)));
 }

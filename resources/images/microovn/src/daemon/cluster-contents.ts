@@ -14,7 +14,7 @@ export interface ClusterMemberRow {
   readonly certificate: string;
   readonly role: MemberRole;
   /**
-   * The role that the leader wants the member to have, whereas `role` is the one in effect. `null` until the member has
+   * The role that the leader wants the member to have, whereas `role` is the one in effect. Null until the member has
    * received its first heartbeat.
    */
   readonly assignment: AssignedMemberRole | null;
@@ -38,7 +38,7 @@ export interface ClusterMemberRow {
   readonly encapIp: string;
 }
 
-/** The contents of the cluster database. Members are sorted by position. */
+/** The contents of the cluster database. Members are sorted in the order in which they joined. */
 export interface ClusterContents {
   readonly members: readonly ClusterMemberRow[];
   readonly tokens: readonly { readonly name: string; readonly secretHash: string; readonly expires: number }[];

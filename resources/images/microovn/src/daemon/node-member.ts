@@ -26,30 +26,26 @@ const RENEW_DAYS = 10;
 
 /**
  * This node as a member of the MicroOVN cluster. It owns the connection to the cluster database, the OVN services, the
- * certificates (`pki`) and the background tasks. It changes services on request, and follows each change of the
+ * certificates (`pki`) and the background tasks. It changes services on request, and reacts to each change of the
  * database.
- * Terms:
- * - The service `central` consists of the OVN databases and northd.
- * - The *environment* is the file `ovn.env`, which tells OVN's clients the addresses of those databases.
- * - The *authority* is the cluster's CA, which signs the certificates of the OVN daemons.
- * - A *snapshot* is the current contents of the cluster database.
  */
 export class NodeMember implements LocalMember {
+  /** This member's server of the cluster database. */
   readonly server: ClusterServer;
   readonly services: OvnServices;
   readonly pki: Pki;
   readonly database: ClusterDatabase;
   /** For calls to other members: the fingerprint that their certificate must have, and this member's own key pair. */
-  readonly #pinned: PinnedCertificates;
+  readonly #peerCredentials: PinnedCertificates;
   readonly #heartbeat: Heartbeat;
   /** Applies the database role that the leader's heartbeat assigns to this member. */
   readonly #roleKeeper: RoleKeeper;
-  /** Serialises changes to this node's services, certificates and environment. */
+  /** Serialises changes to this node's services, certificates and `ovn.env`. */
   readonly #workQueue = new SerialQueue();
-  #listener: Server | null = null;
+  #httpsServer: Server | null = null;
   #isUpdateQueued = false;
-  #leaving = false;
-  #trusted: readonly TrustedMember[];
+  #isLeaving = false;
+  #trustedMembers: readonly TrustedMember[];
 
   constructor(
     readonly paths: MicroOvnPaths,
@@ -57,8 +53,8 @@ export class NodeMember implements LocalMember {
     readonly settings: MemberSettings,
   ) {
     const { name, address, encapIp } = identity;
-    this.#pinned = { fingerprint: fingerprint(identity.cluster.certificate), client: identity.server };
-    this.#trusted = loadTruststore(paths);
+    this.#peerCredentials = { fingerprint: fingerprint(identity.cluster.certificate), client: identity.server };
+    this.#trustedMembers = loadTruststore(paths);
     this.pki = new Pki(paths.pki, name);
     this.server = new ClusterServer(paths);
     this.services = new OvnServices(
@@ -73,7 +69,7 @@ export class NodeMember implements LocalMember {
     this.database.onChange(() => this.#onDatabaseChange());
   }
 
-  /** Listens on the daemon's port. */
+  /** Serves the REST API for the other members, over TLS. */
   async listen(): Promise<void> {
     const { cluster, address } = this.identity;
     const options = {
@@ -85,45 +81,50 @@ export class NodeMember implements LocalMember {
       // is still unknown.
       rejectUnauthorized: false,
     };
-    const server = createServer(options, createRestListener(buildPeerRoutes(this)));
+    const httpsServer = createServer(options, createRestListener(buildPeerRoutes(this)));
     await new Promise<void>((resolve, reject) => {
-      server.once('error', (error) => reject(new Error(`listen ${address}: ${error.message}`)));
+      httpsServer.once('error', (error) => reject(new Error(`listen ${address}: ${error.message}`)));
       const port = Number(address.slice(address.lastIndexOf(':') + 1));
-      server.listen(port, bareAddress(address), resolve);
+      httpsServer.listen(port, bareAddress(address), resolve);
     });
-    this.#listener = server;
+    this.#httpsServer = httpsServer;
   }
 
-  /** Records that this member has started. The leader then sends heartbeats immediately. */
+  /** Records in the database that this member has started. The leader then sends heartbeats immediately. */
   async announce(timeoutMs?: number): Promise<void> {
     const buildOperations = () => [updateMember(this.identity.name, { started: Date.now(), leaving: false })];
     await this.database.change(buildOperations, timeoutMs);
   }
 
-  getOwnRow(snapshot: ClusterContents): ClusterMemberRow {
-    const member = snapshot.members.find(({ name }) => name === this.identity.name);
+  getOwnRow(contents: ClusterContents): ClusterMemberRow {
+    const member = contents.members.find(({ name }) => name === this.identity.name);
     if (member === undefined) throw createForciblyRemovedError(this.identity.name);
     return member;
   }
 
   /** Whether the cluster has removed this member while it was unreachable. */
   get wasRemovedByForce(): boolean {
-    const { snapshot } = this.database;
-    return snapshot !== null && !this.#leaving && !snapshot.members.some(({ name }) => name === this.identity.name);
+    const contents = this.database.snapshot;
+    return contents !== null && !this.#isLeaving && !contents.members.some(({ name }) => name === this.identity.name);
   }
 
-  /** All members that this one trusts. Also works without the database. */
+  /** All members that this one trusts. They are cached on disk, so they are known while the database is unavailable. */
   get trustedMembers(): readonly TrustedMember[] {
-    return this.#trusted;
+    return this.#trustedMembers;
   }
 
   trust(members: readonly TrustedMember[]): void {
-    this.#trusted = members.map(({ name, address, role, certificate }) => ({ name, address, role, certificate }));
+    this.#trustedMembers = members.map(({ name, address, role, certificate }) => ({
+      name,
+      address,
+      role,
+      certificate,
+    }));
     saveTruststore(this.paths, members);
   }
 
   callMember(address: string, call: PeerRequest): Promise<unknown> {
-    return callPeer(address, this.#pinned, call);
+    return callPeer(address, this.#peerCredentials, call);
   }
 
   /** Checks whether the daemon of a member responds, even with an error. */
@@ -150,45 +151,45 @@ export class NodeMember implements LocalMember {
   /** Starts a service on this member. */
   enable(service: MicroOvnService): Promise<ServiceChange> {
     return this.exclusively(async () => {
-      const snapshot = await this.database.ready();
-      const { services, name } = this.getOwnRow(snapshot);
+      const contents = await this.database.ready();
+      const { services, name } = this.getOwnRow(contents);
       if (services.includes(service)) throw new DaemonApiError(409, 'this service is already enabled');
-      await this.services.start([service], listCentralAddresses(snapshot), getClusterAuthority(snapshot));
-      return this.#recordServices(name, (current) => [...current, service]);
+      await this.services.start([service], listCentralAddresses(contents), getClusterAuthority(contents));
+      return this.#recordServices(name, (currentServices) => [...currentServices, service]);
     });
   }
 
   /**
-   * Stops a service on this member. Stopping the last `central` deletes the OVN databases, so it needs a
-   * confirmation.
+   * Stops a service on this member. Stopping the cluster's last `central` deletes the OVN databases, so it needs
+   * `allowLastCentral`.
    */
   disable(service: MicroOvnService, allowLastCentral: boolean): Promise<ServiceChange> {
     return this.exclusively(async () => {
-      const snapshot = await this.database.ready();
-      const { services, name } = this.getOwnRow(snapshot);
+      const contents = await this.database.ready();
+      const { services, name } = this.getOwnRow(contents);
       if (!services.includes(service)) throw new DaemonApiError(409, 'this service is not enabled');
-      const hasOtherCentrals = snapshot.members.some(
+      const hasOtherCentrals = contents.members.some(
         (member) => member.name !== name && member.services.includes('central'),
       );
       if (service === 'central' && !hasOtherCentrals && !allowLastCentral)
         throw new DaemonApiError(409, 'cannot disable last central node without explicit confirmation');
       await this.services.stop(service, hasOtherCentrals);
-      return this.#recordServices(name, (current) => current.filter((other) => other !== service));
+      return this.#recordServices(name, (currentServices) => currentServices.filter((other) => other !== service));
     });
   }
 
-  /** Records a change of this member's services in the cluster database, and updates the environment. */
+  /** Records a change of this member's services in the cluster database, and updates `ovn.env`. */
   async #recordServices(
     name: string,
-    changeServices: (current: readonly MicroOvnService[]) => readonly MicroOvnService[],
+    changeServices: (currentServices: readonly MicroOvnService[]) => readonly MicroOvnService[],
   ): Promise<ServiceChange> {
-    await this.database.change((snapshot) => [
-      updateMember(name, { services: toOvsdbSet(changeServices(this.getOwnRow(snapshot).services)) }),
+    await this.database.change((contents) => [
+      updateMember(name, { services: toOvsdbSet(changeServices(this.getOwnRow(contents).services)) }),
     ]);
-    const updatedSnapshot = await this.database.ready();
-    const environmentGenerated = await this.#updateEnvironment(updatedSnapshot);
+    const updatedContents = await this.database.ready();
+    const environmentGenerated = await this.#updateOvnEnv(updatedContents);
     return {
-      centrals: updatedSnapshot.members.filter((member) => member.services.includes('central')).length,
+      centrals: updatedContents.members.filter((member) => member.services.includes('central')).length,
       environmentGenerated,
     };
   }
@@ -199,49 +200,49 @@ export class NodeMember implements LocalMember {
     await this.exclusively(async () => this.pki.issue(names, authority));
   }
 
-  /** Reissues the certificates that are not from the current CA. */
+  /** Reissues the certificates that are not from the cluster's current certificate authority (CA). */
   async adoptAuthority(): Promise<void> {
-    const snapshot = await this.database.ready();
-    const names = listRequiredCertificates(this.getOwnRow(snapshot).services);
-    await this.exclusively(async () => this.pki.adopt(names, getClusterAuthority(snapshot)));
+    const contents = await this.database.ready();
+    const names = listRequiredCertificates(this.getOwnRow(contents).services);
+    await this.exclusively(async () => this.pki.adopt(names, getClusterAuthority(contents)));
   }
 
-  /** Names of the certificates this member has. */
+  /** Returns the names of the certificates that this member's services need. */
   async certificateNames(): Promise<readonly CertificateName[]> {
     return listRequiredCertificates(this.getOwnRow(await this.database.ready()).services);
   }
 
   /** Renews this member's certificates that are invalid or expire within `days`. */
   async renew(days = RENEW_DAYS): Promise<void> {
-    const snapshot = await this.database.ready();
+    const contents = await this.database.ready();
     const names = await this.certificateNames();
-    const staleNames = this.pki.listStale(names, getClusterAuthority(snapshot).certificate, days);
+    const staleNames = this.pki.listStale(names, getClusterAuthority(contents).certificate, days);
     if (staleNames.length > 0) await this.reissue(staleNames);
   }
 
   /**
-   * Leaves the cluster: stops the services, deletes the member's record, and gives up its vote. If one part
-   * fails, it is logged, and the others continue.
+   * Leaves the cluster: stops the services, deletes the member's row, and gives up its vote. If one part fails, it is
+   * logged, and the others continue.
    */
   async leave(): Promise<void> {
-    this.#leaving = true;
+    this.#isLeaving = true;
     this.#roleKeeper.stop();
-    const runLoggingFailure = async (what: string, work: () => Promise<unknown>) => {
+    const runLoggingFailure = async (stepName: string, work: () => Promise<unknown>) => {
       try {
         await work();
       } catch (error) {
-        writeDaemonLog(`leave: ${what}: ${describeThrownValue(error)}`);
+        writeDaemonLog(`leave: ${stepName}: ${describeThrownValue(error)}`);
       }
     };
-    const snapshot = this.database.snapshot;
-    const ownRow = snapshot?.members.find((member) => member.name === this.identity.name);
+    const contents = this.database.snapshot;
+    const ownRow = contents?.members.find((member) => member.name === this.identity.name);
     const ownServices = ownRow === undefined ? [] : [...ownRow.services, ...ownRow.planned];
     for (const service of ['chassis', 'central', 'switch'] as const) {
       if (!ownServices.includes(service)) continue;
       if (ownRow?.services.includes(service) === true) {
         await runLoggingFailure(`disable ${service}`, () => this.disable(service, /* allowLastCentral */ false));
       } else {
-        // An unfinished join has only planned this service, so there is no record to change.
+        // An unfinished join has only planned this service, so the row does not list it as enabled.
         await runLoggingFailure(`stop ${service}`, () => this.services.stop(service, /* hasOtherCentrals */ true));
       }
     }
@@ -255,42 +256,41 @@ export class NodeMember implements LocalMember {
     this.#heartbeat.stop();
     this.#roleKeeper.stop();
     this.database.stop();
-    this.#listener?.close();
-    this.#listener?.closeAllConnections();
+    this.#httpsServer?.close();
+    this.#httpsServer?.closeAllConnections();
   }
 
   /**
    * Called after each change of the database. Updates the trusted members at once, and queues an update of the
-   * certificates and the environment. At most one such update is queued, because it reads the newest contents when it
-   * runs.
+   * certificates and `ovn.env`. At most one such update is queued, because it reads the newest contents when it runs.
    */
   #onDatabaseChange(): void {
-    const snapshot = this.database.snapshot;
-    if (snapshot === null || this.#leaving) return;
-    if (snapshot.members.length > 0) this.trust(snapshot.members);
+    const contents = this.database.snapshot;
+    if (contents === null || this.#isLeaving) return;
+    if (contents.members.length > 0) this.trust(contents.members);
     if (this.#isUpdateQueued) return;
     this.#isUpdateQueued = true;
     void this.exclusively(async () => {
       this.#isUpdateQueued = false;
-      const current = this.database.snapshot;
-      if (current === null || this.#leaving) return;
-      const ownRow = current.members.find((member) => member.name === this.identity.name);
+      const latestContents = this.database.snapshot;
+      if (latestContents === null || this.#isLeaving) return;
+      const ownRow = latestContents.members.find((member) => member.name === this.identity.name);
       // A member with `planned` services is still in its bootstrap or join, which must not be disturbed.
       if (ownRow === undefined || ownRow.planned.length > 0) return;
-      const authority = getClusterAuthority(current);
+      const authority = getClusterAuthority(latestContents);
       if (!this.pki.trusts(authority.certificate)) this.pki.adopt(listRequiredCertificates(ownRow.services), authority);
-      await this.#updateEnvironment(current);
+      await this.#updateOvnEnv(latestContents);
     }).catch((error: unknown) => writeDaemonLog(`environment: ${describeThrownValue(error)}`));
   }
 
   /**
-   * Writes the environment and, if the file's contents have changed, reconfigures the running services. Returns whether
-   * the contents have changed.
+   * Writes `ovn.env`, which tells OVN's clients the addresses of the OVN databases. If the file has changed,
+   * reconfigures the running services. Returns whether it has changed.
    */
-  async #updateEnvironment(snapshot: ClusterContents): Promise<boolean> {
-    const centrals = listAnnouncedAddresses(snapshot);
-    if (!this.services.writeEnvironment(centrals)) return false;
-    await this.services.reconfigure(this.getOwnRow(snapshot).services, centrals);
+  async #updateOvnEnv(contents: ClusterContents): Promise<boolean> {
+    const centralAddresses = listAnnouncedAddresses(contents);
+    if (!this.services.writeEnvironment(centralAddresses)) return false;
+    await this.services.reconfigure(this.getOwnRow(contents).services, centralAddresses);
     return true;
   }
 }
