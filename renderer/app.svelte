@@ -234,8 +234,9 @@
   {:else}
     <Home
       bind:this={home}
-      onOptions={(recipe, asked = {}, lead) => (options = { recipe, asked, ...(lead === undefined ? {} : { lead }) })}
-      onScript={(name) => (scriptLab = name)}
+      onOpenDeployOptions={(recipe, asked = {}, lead) =>
+        (options = { recipe, asked, ...(lead === undefined ? {} : { lead }) })}
+      onShowScript={(name) => (scriptLab = name)}
     />
   {/if}
 </div>
@@ -256,10 +257,10 @@
   />
 {/if}
 {#if manualPage !== null}<Manual
-    bind:page={manualPage}
+    bind:pagePath={manualPage}
     bind:anchor
-    onKeys={() => (isKeyListOpen = true)}
-    onAbout={() => (isAboutOpen = true)}
+    onShowShortcuts={() => (isKeyListOpen = true)}
+    onShowAbout={() => (isAboutOpen = true)}
     onClose={() => (manualPage = null)}
   />{/if}
 {#if isAboutOpen}<About onClose={() => (isAboutOpen = false)} />{/if}
@@ -269,7 +270,7 @@
 <WalkthroughDialogs />
 {#if shell.asksForChallenge}<ChallengeDialog />{/if}
 {#if shell.recipeDialogs.currentRequest !== null}
-  {#key shell.recipeDialogs.currentRequest}<ReviewDialog asked={shell.recipeDialogs.currentRequest} />{/key}
+  {#key shell.recipeDialogs.currentRequest}<ReviewDialog reviewRequest={shell.recipeDialogs.currentRequest} />{/key}
 {/if}
 <DropZone onLabFile={(file) => runOnHome((page) => page.takeFile(file))} />
 <Confirm />

@@ -5,12 +5,15 @@ import type { Millis } from '../../shared/model/observed.ts';
 /** A node as its engine reports it, with its state, labels and network attachments. */
 export interface FoundNode {
   readonly id: string;
+  /** The name of the container or virtual machine in the engine. */
   readonly name: string;
   readonly lab: string;
+  /** The node's name within its lab, e.g. `node-1`. */
   readonly node: string;
   readonly state: NodeState;
+  /** When the node was started or, if it is stopped, when it stopped. Null if that is unknown. */
   readonly since: Millis | null;
-  /** When a stopped node was last started. Set if its engine does not know `since`. */
+  /** When a stopped node was last started. Only set if its engine does not know when it stopped. */
   readonly lastStartedAt?: Millis | null;
   readonly exitCode: number | null;
   readonly createdAt: Millis;
@@ -32,7 +35,7 @@ export interface FoundNode {
 export interface TargetInUse {
   /** `EngineTarget.name`, e.g. `podman`. */
   readonly name: string;
-  /** `EngineTraits.cli`; null while its engine does not respond. */
+  /** The engine's command-line program (`EngineTraits.cli`); null while the engine does not respond. */
   readonly cli: string | null;
 }
 
@@ -45,17 +48,15 @@ export interface FoundNetwork {
   readonly labels: Readonly<Record<string, string>>;
   /** The link faults (see `EngineLinks`) that are in effect. Absent if there are none. */
   readonly links?: readonly LinkState[];
-  /** See `FoundNode.place`. */
+  /** The engine target that the network is on. Only set while several engines are in use. */
   readonly place?: TargetInUse;
 }
 
-/**
- * The nodes and networks that a listing returned. `missing` holds the reason for each engine that could not be queried,
- * so that an unreachable engine is not mistaken for an empty one.
- */
+/** The nodes and networks that a listing returned. */
 export interface FoundResources {
   readonly nodes: readonly FoundNode[];
   readonly networks: readonly FoundNetwork[];
+  /** One message for each engine that could not be queried, so that it is not mistaken for an empty one. */
   readonly missing: readonly string[];
 }
 
@@ -72,7 +73,7 @@ export interface EngineEvent {
    */
   readonly action: string;
   readonly lab: string;
-  /** Short node name, or full network name. */
+  /** The node's name within its lab, or the network's name in the engine. */
   readonly name: string;
   readonly id: string;
   readonly exitCode: number | null;
@@ -101,11 +102,10 @@ export type SnapshotOperation = 'take' | 'restore';
 
 /** A snapshot as the engine stores it. */
 export interface FoundSnapshot extends SnapshotId {
-  /** The text passed to `snapshots.begin`; null if only parts of the snapshot are left. */
+  /** The description of the lab that was passed to `snapshots.begin`; null if only parts of the snapshot are left. */
   readonly record: string | null;
   /**
-   * The saved nodes, with the disk space that each uses. `unmeasured` means that `bytes` leaves out volumes that were
-   * not measured.
+   * The saved nodes, with the disk space that each uses. Volumes that were not measured are not included in `bytes`.
    */
   readonly saved: readonly { readonly node: string; readonly bytes: number; readonly unmeasured?: true }[];
   /** The operation that has started and not finished. */

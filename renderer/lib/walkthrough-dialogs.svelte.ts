@@ -1,8 +1,9 @@
 import type { WalkthroughDraft } from '../../shared/walkthrough/walkthrough.ts';
 
 /**
- * A dialog about walkthroughs. `file`: before a walkthrough that is not part of Quorate starts, shows what it can run,
- * or its validation errors. `draft`: shows the draft at the end of a recording.
+ * A dialog about walkthroughs.
+ * - `file` previews a walkthrough from the user's own file before it starts: what it can run, or its validation errors.
+ * - `draft` shows the walkthrough that the user has just recorded.
  */
 export type WalkthroughDialog =
   | {
@@ -16,17 +17,17 @@ export type WalkthroughDialog =
 
 /** Holds the walkthrough dialog that is open, if any. */
 export class WalkthroughDialogs {
-  #shown = $state.raw<WalkthroughDialog | null>(null);
+  #current = $state.raw<WalkthroughDialog | null>(null);
 
   get shown(): WalkthroughDialog | null {
-    return this.#shown;
+    return this.#current;
   }
 
   open(dialog: WalkthroughDialog): void {
-    this.#shown = dialog;
+    this.#current = dialog;
   }
 
   close(): void {
-    this.#shown = null;
+    this.#current = null;
   }
 }

@@ -26,7 +26,7 @@
   <Mark {kind} size={24} />
   <div class="grow">
     <h2><RichText text={title} /></h2>
-    {#if text}<p class="sub"><RichText advice {text} /></p>{/if}
+    {#if text}<p class="sub"><RichText isAdvice {text} /></p>{/if}
     {@render children?.()}
     {#if actions}<div class="actions">{@render actions()}</div>{/if}
   </div>

@@ -60,10 +60,10 @@
   {:else if reports.value !== null}<Comparison views={reports.value} />{/if}
 {:else}
   <RunsTable
-    name={words.drill.all}
+    accessibleName={words.drill.all}
     results={peers}
-    column={[words.drill.which, peers.map(getLabel)]}
-    own={thisResult.id}
+    detailColumn={[words.drill.which, peers.map(getLabel)]}
+    openResultId={thisResult.id}
     {lab}
   />
 {/if}

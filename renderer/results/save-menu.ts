@@ -26,21 +26,22 @@ export function buildSaveMenuItems(
   const formatJson = () => `${JSON.stringify(experiment ?? { ...result, ...report })}\n`;
   const saveCsv = () => saveText('drills.csv', formatDrillsCsv(drills), 'text/csv');
   const saveCapture = () =>
-    void shell.attempt(savePcap(fileName, (from) => shell.client.call('result.file', { id: result.id, from })));
-  return [
-    ...(result.kind === 'capture' ? [{ id: 'pcap', title: words.pcap, run: saveCapture }] : []),
-    ...(result.kind === 'drill' && result.figures !== null
-      ? [{ id: 'csv', title: words.csv, note: words.allDrills, run: saveCsv }]
-      : []),
-    { id: 'json', title: words.json, run: () => saveText(`${fileName}.json`, formatJson(), 'application/json') },
-    ...(experiment === undefined
-      ? []
-      : [
-          {
-            id: 'html',
-            title: words.html,
-            run: () => saveText(`${fileName}.html`, renderExperimentReport(experiment), 'text/html'),
-          },
-        ]),
-  ];
+    void shell.attempt(
+      savePcap(fileName, (offset) => shell.client.call('result.file', { id: result.id, from: offset })),
+    );
+  const isCapture = result.kind === 'capture';
+  const isMeasuredDrill = result.kind === 'drill' && result.figures !== null;
+  const items: MenuItem[] = [];
+  if (isCapture) items.push({ id: 'pcap', title: words.pcap, run: saveCapture });
+  if (isMeasuredDrill) items.push({ id: 'csv', title: words.csv, note: words.allDrills, run: saveCsv });
+  items.push({
+    id: 'json',
+    title: words.json,
+    run: () => saveText(`${fileName}.json`, formatJson(), 'application/json'),
+  });
+  if (experiment !== undefined) {
+    const saveHtml = () => saveText(`${fileName}.html`, renderExperimentReport(experiment), 'text/html');
+    items.push({ id: 'html', title: words.html, run: saveHtml });
+  }
+  return items;
 }

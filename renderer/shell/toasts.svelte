@@ -40,7 +40,7 @@
       <Mark kind={toast.mark} />
       <div class="grow">
         <b><RichText text={toast.title} /></b>
-        {#if toast.note}<div class="sub t12"><RichText advice text={toast.note} /></div>{/if}
+        {#if toast.note}<div class="sub t12"><RichText isAdvice text={toast.note} /></div>{/if}
       </div>
       {#if toast.action}
         {@const action = toast.action}

@@ -67,15 +67,17 @@ export interface Outputs {
   /** `quorate graph`. */
   readonly graph: Graph;
   /**
-   * `quorate kill`, `stop`, `start`, `restart`, `pause`, `resume`, `cut`, `disk`, and `reconnect`, whose `action` is
-   * `restore`.
+   * `quorate kill`, `stop`, `start`, `restart`, `pause`, `resume`, `cut`, `disk` and `reconnect`. For `reconnect`,
+   * `action` is `restore`.
    */
   readonly 'node-change': {
     readonly lab: string;
     readonly nodes: readonly string[];
     readonly action: 'kill' | 'stop' | 'start' | 'restart' | 'pause' | 'resume' | 'cut' | 'restore' | 'disk' | 'wipe';
   };
-  /** `quorate link`. `faults` are all that the lab has afterwards. */
+  /**
+   * `quorate link`. `links` are the requested changes, and `faults` are all link faults that the lab has afterwards.
+   */
   readonly link: { readonly lab: string; readonly links: readonly AskedLink[]; readonly faults: readonly LabLink[] };
   /** `quorate partition` and `quorate heal`. */
   readonly partition: LinksChanged;
@@ -97,7 +99,10 @@ export interface Outputs {
   readonly 'recipe-new': { readonly name: string; readonly folder: string; readonly files: readonly string[] };
   /** `quorate recipe show`. */
   readonly 'recipe-show': RecipeReview;
-  /** `quorate recipe add`: the name, the SHA-256 of its files, and that of the version which it replaces. */
+  /**
+   * `quorate recipe add`. `added` is the recipe's name, `hash` the SHA-256 of its files, and `replaces` the hash of the
+   * version that was installed before.
+   */
   readonly 'recipe-add': { readonly added: string; readonly hash: string; readonly replaces?: string };
   /** `quorate recipe test`. */
   readonly 'recipe-test': TestReport;
@@ -107,7 +112,7 @@ export interface Outputs {
   readonly removed: { readonly removed: string };
   /** `quorate challenge`, and its `check`, `hint` and `give-up`. */
   readonly challenge: Challenge;
-  /** `quorate challenge` without a recipe: how many each one has. */
+  /** `quorate challenge` without a recipe: the number of challenges of each recipe, by difficulty. */
   readonly challenges: readonly {
     readonly recipe: string;
     readonly easy: number;
@@ -144,7 +149,7 @@ export interface Outputs {
 
 /** A port of a node that is reachable on this computer. */
 export interface Forward {
-  /** A node, or the role that it follows. */
+  /** The name of a node, or a role. For a role, the port is forwarded to whichever node has it. */
   readonly node: string;
   /** The port in the node. */
   readonly port: number;

@@ -16,23 +16,22 @@ type HeadlineLines = Pick<Verdict, 'text' | 'detail'>;
 /**
  * Builds the headline of a lab whose clients cannot write now. The first case that applies decides: an outage;
  * databases that are still forming; an unknown state; an election; a missing component such as northd.
- * @param cells the status summary of each database
+ * @param cells the status summary of each database, as the strip shows it
  * @param obstacles the reasons why clients cannot write
- * @param unformed databases that a run is still forming. Their obstacles are expected, and ignored
+ * @param formingDatabases databases that a run is still forming. Their obstacles are expected, and ignored
  */
 export function buildOutageHeadline(
   lab: VerdictInput,
   cells: readonly StripCell[],
   obstacles: readonly WriteObstacle[],
-  unformed: readonly DatabaseView[],
+  formingDatabases: readonly DatabaseView[],
 ): HeadlineWording {
-  const relevantObstacles = obstacles.filter(({ database }) =>
-    // An obstacle without a database is about the whole lab. While the lab is forming, such an obstacle only counts
-    // once some database has formed.
-    database === undefined
-      ? lab.state !== 'forming' || unformed.length < cells.length
-      : !unformed.some(({ id }) => id === database),
-  );
+  const hasAnyDatabaseFormed = formingDatabases.length < cells.length;
+  const countsLabWideObstacles = lab.state !== 'forming' || hasAnyDatabaseFormed;
+  const relevantObstacles = obstacles.filter(({ database }) => {
+    const isLabWide = database === undefined;
+    return isLabWide ? countsLabWideObstacles : !formingDatabases.some(({ id }) => id === database);
+  });
   const obstaclesWithCause = (...causes: readonly ObstacleCause[]) =>
     relevantObstacles.filter(({ cause }) => causes.includes(cause));
   const cellsWithCause = (...causes: readonly ObstacleCause[]) =>
@@ -41,15 +40,15 @@ export function buildOutageHeadline(
   // The outages, most serious first.
   const outage =
     describeNoQuorum(lab, cellsWithCause('no-quorum')) ??
-    withReasons('Clients cannot reach the databases', obstaclesWithCause('entry')) ??
+    describeObstacles('Clients cannot reach the databases', obstaclesWithCause('entry')) ??
     findActivityProblem(cellsWithCause('split', 'no-active')) ??
-    withReasons(
+    describeObstacles(
       describeNoWrites(lab, cellsWithCause(...failingWriteCauses)),
       obstaclesWithCause(...failingWriteCauses),
     );
   if (outage !== null) return { ...outage, mark: 'danger', ground: 'danger' };
-  if (unformed.length > 0) {
-    const detail = `${formatNames(unformed)} ${plural(unformed.length, 'has', 'have')} not formed yet`;
+  if (formingDatabases.length > 0) {
+    const detail = `${formatNames(formingDatabases)} ${plural(formingDatabases.length, 'has', 'have')} not formed yet`;
     return { text: 'Starting…', detail, mark: 'run', ground: 'none' };
   }
   if (cells.length === 0 || obstaclesWithCause('unknown').length > 0)
@@ -60,12 +59,12 @@ export function buildOutageHeadline(
     const detail = `${formatNames(electingCells)}${term === null ? '' : `, term ${term}`}`;
     return { text: 'Electing a leader', detail, mark: 'warn', ground: 'none' };
   }
-  // `parts` are further components that writes depend on, e.g. northd. `initial` marks one that has never worked.
-  const missingParts = lab.databases.flatMap(({ parts = [] }) => parts).filter(({ nodes }) => nodes.length === 0);
-  if (lab.state === 'forming' && missingParts.every(({ initial }) => initial === true))
+  // Components are further services that writes depend on, e.g. northd.
+  const missingComponents = listComponents(lab).filter(({ nodes }) => nodes.length === 0);
+  if (lab.state === 'forming' && missingComponents.every(({ initial: hasNeverWorked }) => hasNeverWorked === true))
     return {
       text: 'Starting…',
-      detail: `Waiting for ${formatList(missingParts.map(({ name }) => name))}`,
+      detail: `Waiting for ${formatList(missingComponents.map(({ name }) => name))}`,
       mark: 'run',
       ground: 'none',
     };
@@ -86,53 +85,52 @@ const failingWriteCauses: readonly ObstacleCause[] = [
   'no-successor',
 ];
 
+const listComponents = (lab: VerdictInput) => lab.databases.flatMap((database) => database.parts ?? []);
 const formatNames = (databases: readonly { readonly short: string }[]) =>
-  formatList(databases.map(({ short }) => short));
+  formatList(databases.map(({ short: shortName }) => shortName));
 /** Joins the distinct reasons with semicolons, and drops a full stop before a semicolon. */
 const joinReasons = (obstacles: readonly WriteObstacle[]) =>
   [...new Set(obstacles.map(({ why }) => why))].join('; ').replaceAll('.; ', '; ');
 /** Returns a headline with the obstacles' reasons as its second line. Null if there are no obstacles. */
-const withReasons = (text: string, obstacles: readonly WriteObstacle[]): HeadlineLines | null =>
+const describeObstacles = (text: string, obstacles: readonly WriteObstacle[]): HeadlineLines | null =>
   obstacles.length === 0 ? null : { text, detail: joinReasons(obstacles) };
 const listCellDatabases = (lab: VerdictInput, cells: readonly StripCell[]) =>
   lab.databases.filter(({ id }) => cells.some((cell) => cell.id === id));
 
 /** Returns the headline for databases that have lost their quorum, or null if there are none. */
-function describeNoQuorum(lab: VerdictInput, lostCells: readonly StripCell[]): HeadlineLines | null {
-  const [first] = lostCells;
-  if (first === undefined) return null;
-  const waitReasons = listCellDatabases(lab, lostCells).map(findQuorumWaitReason);
+function describeNoQuorum(lab: VerdictInput, cellsWithoutQuorum: readonly StripCell[]): HeadlineLines | null {
+  const [firstCell] = cellsWithoutQuorum;
+  if (firstCell === undefined) return null;
+  const waitReasons = listCellDatabases(lab, cellsWithoutQuorum).map(findQuorumWaitReason);
   const [reason] = waitReasons;
-  // All of these databases are only waiting for something, e.g. the upgrade of a node.
-  if (typeof reason === 'string' && !waitReasons.includes(null))
-    return { text: `Waiting for ${reason}`, detail: 'Until then, no requests are served' };
-  const { answering, voters, needed } = first.quorum;
-  const isCut = listCellDatabases(lab, lostCells).some(({ replicas }) =>
+  // A database can be without quorum only because it waits for something, e.g. the upgrade of a node.
+  const areAllWaiting = typeof reason === 'string' && !waitReasons.includes(null);
+  if (areAllWaiting) return { text: `Waiting for ${reason}`, detail: 'Until then, no requests are served' };
+  const { answering: respondingCount, voters: voterCount, needed: neededCount } = firstCell.quorum;
+  const hasCutLink = listCellDatabases(lab, cellsWithoutQuorum).some(({ replicas }) =>
     replicas.some(({ cutFrom }) => cutFrom !== undefined),
   );
   const verbPhrase =
-    first.traits.leaderless === true
-      ? `${plural(answering, 'is', 'are')} in a group`
-      : plural(answering, 'responds', 'respond');
+    firstCell.traits.leaderless === true
+      ? `${plural(respondingCount, 'is', 'are')} in a group`
+      : plural(respondingCount, 'responds', 'respond');
   return {
-    text: `${formatNames(lostCells)} ${plural(lostCells.length, 'has', 'have')} no quorum`,
+    text: `${formatNames(cellsWithoutQuorum)} ${plural(cellsWithoutQuorum.length, 'has', 'have')} no quorum`,
+    // The first description that is not empty.
     detail:
-      (isCut ? describeLinkFault(lab, 'link/cut') : '') ||
-      describeImpairedServers([first]) ||
-      `${answering} of ${voters} ${verbPhrase}, ${needed} ${plural(needed, 'is', 'are')} needed`,
+      (hasCutLink ? describeLinkFault(lab, 'link/cut') : '') ||
+      describeImpairedServers([firstCell]) ||
+      `${respondingCount} of ${voterCount} ${verbPhrase}, ${neededCount} ${plural(neededCount, 'is', 'are')} needed`,
   };
 }
 
 function describeNoWrites(lab: VerdictInput, cells: readonly StripCell[]): string {
-  const isPartly = listCellDatabases(lab, cells).every(({ outage }) => outage?.partly === true);
-  return `${isPartly ? 'Some clients' : 'Clients'} cannot write to ${formatNames(cells)}`;
+  const affectsOnlySomeClients = listCellDatabases(lab, cells).every(({ outage }) => outage?.partly === true);
+  return `${affectsOnlySomeClients ? 'Some clients' : 'Clients'} cannot write to ${formatNames(cells)}`;
 }
 
-/**
- * Returns the headline for a lab whose state is unknown, with the most specific reason.
- * @param unknown the summaries of the databases whose state is unknown
- */
-function describeUnknown(lab: VerdictInput, unknown: readonly StripCell[]): Omit<HeadlineWording, 'ground'> {
+/** Returns the headline for a lab whose state is unknown, with the most specific reason. */
+function describeUnknown(lab: VerdictInput, unknownCells: readonly StripCell[]): Omit<HeadlineWording, 'ground'> {
   if (lab.databases.length > 0 && lab.databases.every(hasNoReplicas))
     return { text: 'Not formed yet', detail: 'No node is a member', mark: 'todo' };
   const isAnyNodeUp = lab.nodes.some((node) => node.state === 'running' || node.state === 'paused');
@@ -144,23 +142,26 @@ function describeUnknown(lab: VerdictInput, unknown: readonly StripCell[]): Omit
       mark: 'stopped',
     };
   }
-  if (unknown.length === 0) return { text: 'Unknown', detail: 'Not observed yet', mark: 'todo' };
-  const unresponsiveCells = unknown.filter(({ quorum }) => quorum.state === 'unknown' || quorum.asking);
+  if (unknownCells.length === 0) return { text: 'Unknown', detail: 'Not observed yet', mark: 'todo' };
+  const unresponsiveCells = unknownCells.filter(({ quorum }) => quorum.state === 'unknown' || quorum.asking);
   if (unresponsiveCells.length === 0) {
     // All servers have responded, so only a component such as northd is still being polled.
-    const parts = lab.databases.flatMap((database) => database.parts ?? []).filter(({ asking }) => asking === true);
-    return { text: 'Checking…', detail: `Waiting for ${formatList(parts.map(({ name }) => name))}`, mark: 'run' };
+    const pendingComponents = listComponents(lab).filter(({ asking }) => asking === true);
+    return {
+      text: 'Checking…',
+      detail: `Waiting for ${formatList(pendingComponents.map(({ name }) => name))}`,
+      mark: 'run',
+    };
   }
   const names = formatNames(unresponsiveCells);
   if (unresponsiveCells.some(({ quorum }) => quorum.asking))
     return { text: 'Checking…', detail: `Waiting for ${names}`, mark: 'run' };
   if (unresponsiveCells.some(({ quorum }) => quorum.answering > 0))
     return { text: 'Unknown', detail: `Some servers of ${names} do not report their state`, mark: 'todo' };
-  if (
-    listCellDatabases(lab, unresponsiveCells).some(({ replicas }) =>
-      replicas.some(({ refusesStatus }) => refusesStatus),
-    )
-  )
+  const isStatusRefused = listCellDatabases(lab, unresponsiveCells).some(({ replicas }) =>
+    replicas.some(({ refusesStatus }) => refusesStatus),
+  );
+  if (isStatusRefused)
     return { text: 'Unknown', detail: `The servers of ${names} refuse to report their state`, mark: 'todo' };
   return { text: 'No response', detail: names, mark: 'todo' };
 }

@@ -6,7 +6,7 @@ import type { JsonKeys } from '../../core/public-json/keys.ts';
 import { nextActionKeys } from '../../core/public-json/lab.ts';
 import type { LabFileDiff } from '../../core/requests/lab-changes.ts';
 
-/** The result of validating a file or a recipe folder: its validation errors (`problems`) and warnings. */
+/** The result of validating a file or a recipe folder. `problems` are errors, as opposed to `warnings`. */
 export type ValidatedFile = Pick<Json.CheckedFile, 'file' | 'kind' | 'notes'> &
   Readonly<Record<'problems' | 'warnings', readonly (ValidationProblem | FolderProblem)[]>>;
 
@@ -15,7 +15,7 @@ export type ValidatedFile = Pick<Json.CheckedFile, 'file' | 'kind' | 'notes'> &
  */
 export type AppliedFile = LabFileDiff & { readonly lab: string; readonly otherVersion: string | undefined };
 
-/** The keys that `--json` prints for a validation error in a file, with the type of each. */
+/** The keys that `--json` prints for a problem in a file, with the type of each. */
 export const problemKeys: JsonKeys<ValidationProblem, Json.Problem> = {
   line: 'number',
   column: 'number',
@@ -23,13 +23,13 @@ export const problemKeys: JsonKeys<ValidationProblem, Json.Problem> = {
   fix: 'text',
 };
 
-/** The public JSON keys of a validation error that can also name its file. */
+/** The keys that `--json` prints for a problem that can also name its file. */
 export const fileProblemKeys: JsonKeys<ValidationProblem | FolderProblem, Json.FileProblem> = {
   file: 'text',
   ...problemKeys,
 };
 
-const needsKeys: JsonKeys<LabNeeds, Json.WalkthroughCard['needs']> = {
+const labNeedsKeys: JsonKeys<LabNeeds, Json.WalkthroughCard['needs']> = {
   recipe: 'text',
   recipeVersion: 'text',
   nodes: 'value',
@@ -39,7 +39,7 @@ const needsKeys: JsonKeys<LabNeeds, Json.WalkthroughCard['needs']> = {
   then: [{ do: 'text', on: 'text', with: 'any' }],
 };
 
-/** The public JSON keys of a lab file. */
+/** The keys that `--json` prints for a lab file. */
 export const labFileKeys: JsonKeys<RequestInput, Json.LabFile> = {
   recipe: 'text',
   recipeVersion: 'text',
@@ -52,13 +52,13 @@ export const labFileKeys: JsonKeys<RequestInput, Json.LabFile> = {
   then: [{ do: 'text', on: 'text', with: 'any' }],
 };
 
-/** The public JSON keys of a walkthrough in a list. */
+/** The keys that `--json` prints for a walkthrough in a list. */
 export const walkthroughCardKeys: JsonKeys<WalkthroughCard, Json.WalkthroughCard> = {
   name: 'text',
   title: 'text',
   summary: 'text',
   minutes: 'number',
-  needs: needsKeys,
+  needs: labNeedsKeys,
   recipeTitle: 'text',
   group: 'text',
   steps: ['text'],

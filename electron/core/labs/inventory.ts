@@ -6,11 +6,14 @@ import { ResponseSequencer } from './response-sequencer.ts';
 
 /** The initial and the longest delay between two attempts to subscribe to the engine's events. */
 const resubscribeDelayMs = { first: 250, most: 5000 };
-/** The shortest delay of the refresh for a link fault, so that a fault past its expiry causes no busy loop. */
+/**
+ * The shortest delay before a lab is refreshed for the expiry of a link fault. Without it, a fault that is overdue
+ * would cause a busy loop.
+ */
 const minFaultRefreshDelayMs = 50;
 
 /**
- * Which labs are listed. `all`: every lab of the engine. `asked`: only the labs that were passed to `include` or
+ * Which labs are listed. `all`: every lab of the engine. `asked`: only the labs that were passed to `addToScope` or
  * `refresh`, or that had an event.
  */
 export type InventoryScope = 'all' | 'asked';
@@ -25,11 +28,11 @@ export type InventoryScope = 'all' | 'asked';
  */
 export class EngineInventory {
   readonly #resourcesByLab = new Map<string, FoundResources>();
-  readonly #responses = new ResponseSequencer();
-  readonly #refreshing = new Map<string, Promise<void>>();
+  readonly #sequencer = new ResponseSequencer();
+  readonly #runningRefreshes = new Map<string, Promise<void>>();
   readonly #requestedLabs = new Set<string>();
   /** The labs for which a refresh was requested while another refresh was running. */
-  readonly #refreshAgain = new Set<string>();
+  readonly #labsToRefreshAgain = new Set<string>();
   /** The ids of the nodes that are being refreshed. The value is true if another event arrived in the meantime. */
   readonly #refreshingNodes = new Map<string, boolean>();
   /**
@@ -39,24 +42,24 @@ export class EngineInventory {
   readonly #faultTimers = new Map<string, NodeJS.Timeout | undefined>();
   readonly #abort = new AbortController();
   #listingErrors: readonly string[] = [];
-  #complete = false;
-  #retryDelayMs = resubscribeDelayMs.first;
-  #retryTimer: NodeJS.Timeout | null = null;
-  #listTimer: NodeJS.Timeout | undefined;
-  #subscribing: Promise<void> | null = null;
-  #subscribed = false;
+  #hasListedAllLabs = false;
+  #nextResubscribeDelayMs = resubscribeDelayMs.first;
+  #resubscribeTimer: NodeJS.Timeout | null = null;
+  #listingRetryTimer: NodeJS.Timeout | undefined;
+  #pendingSubscription: Promise<void> | null = null;
+  #isSubscribed = false;
   /**
-   * The listing of all labs that `ensureAllListed` started when it changed the scope to `all`. Null unless the events
-   * were already subscribed to at that time.
+   * The listing of all labs that `ensureAllListed` started when it widened the scope. Null if there was no subscription
+   * at that time, since subscribing lists the scope anyway.
    */
-  #widening: Promise<void> | null = null;
+  #listingAfterScopeChange: Promise<void> | null = null;
 
   constructor(
     private readonly engine: LabListing,
     private readonly on: {
       readonly event: (event: EngineEvent) => void;
-      /** Called with the current objects of a lab; empty if it is gone. */
-      readonly found: (lab: string, found: FoundResources) => void;
+      /** Called with the current nodes and networks of a lab, which are empty if it is gone. */
+      readonly found: (lab: string, resources: FoundResources) => void;
       /** Called when all labs have been listed. */
       readonly listed: () => void;
     },
@@ -69,8 +72,8 @@ export class EngineInventory {
   async ensureAllListed(): Promise<void> {
     const wasNarrow = this.scope === 'asked';
     this.scope = 'all';
-    if (wasNarrow && this.#subscribed) this.#widening = this.#listScope();
-    await this.#widening;
+    if (wasNarrow && this.#isSubscribed) this.#listingAfterScopeChange = this.#listScope();
+    await this.#listingAfterScopeChange;
     await this.ensureListed();
   }
 
@@ -79,11 +82,11 @@ export class EngineInventory {
    * tries again immediately.
    */
   ensureListed(): Promise<void> {
-    if (this.#subscribed) return this.#subscribing ?? Promise.resolve();
-    if (this.#retryTimer !== null) clearTimeout(this.#retryTimer);
-    this.#retryTimer = null;
-    this.#subscribing ??= this.#follow().finally(() => (this.#subscribing = null));
-    return this.#subscribing;
+    if (this.#isSubscribed) return this.#pendingSubscription ?? Promise.resolve();
+    if (this.#resubscribeTimer !== null) clearTimeout(this.#resubscribeTimer);
+    this.#resubscribeTimer = null;
+    this.#pendingSubscription ??= this.#subscribeAndList().finally(() => (this.#pendingSubscription = null));
+    return this.#pendingSubscription;
   }
 
   /** The last known state. Labs without objects are not included. */
@@ -91,9 +94,9 @@ export class EngineInventory {
     return this.#resourcesByLab;
   }
 
-  /** Whether everything was listed at least once. Until then, only labs with events are known. */
+  /** Whether all labs were listed at least once. Until then, `labs` can be incomplete. */
   get isComplete(): boolean {
-    return this.#complete;
+    return this.#hasListedAllLabs;
   }
 
   /** Why the last listing failed; empty if it succeeded. */
@@ -112,71 +115,72 @@ export class EngineInventory {
    */
   refresh(lab: string): Promise<void> {
     if (this.scope === 'asked') this.#requestedLabs.add(lab);
-    const runningRefresh = this.#refreshing.get(lab);
+    const runningRefresh = this.#runningRefreshes.get(lab);
     if (runningRefresh !== undefined) {
-      this.#refreshAgain.add(lab);
+      this.#labsToRefreshAgain.add(lab);
       return runningRefresh;
     }
     const newRefresh = this.#refreshUntilCurrent(lab);
-    this.#refreshing.set(lab, newRefresh);
+    this.#runningRefreshes.set(lab, newRefresh);
     return newRefresh;
   }
 
   close(): void {
     this.#abort.abort();
-    clearTimeout(this.#listTimer);
+    clearTimeout(this.#listingRetryTimer);
     for (const timer of this.#faultTimers.values()) clearTimeout(timer);
-    if (this.#retryTimer !== null) clearTimeout(this.#retryTimer);
+    if (this.#resubscribeTimer !== null) clearTimeout(this.#resubscribeTimer);
   }
 
   /** Lists a lab, and repeats that for as long as further refreshes were requested in the meantime. */
   async #refreshUntilCurrent(lab: string): Promise<void> {
     try {
       do {
-        this.#refreshAgain.delete(lab);
-        await this.#responses.track((sequence) => this.#listOne(lab, sequence));
-      } while (this.#refreshAgain.has(lab));
+        this.#labsToRefreshAgain.delete(lab);
+        await this.#sequencer.track((sequence) => this.#listOneLab(lab, sequence));
+      } while (this.#labsToRefreshAgain.has(lab));
     } finally {
-      // No `await` since the last check of `#refreshAgain`, otherwise a call in between would be lost.
-      this.#refreshing.delete(lab);
+      // There must be no `await` between the last check of `#labsToRefreshAgain` and this line, or a request in between
+      // would be lost.
+      this.#runningRefreshes.delete(lab);
     }
   }
 
   /**
    * Subscribes to the engine's events, and lists the scope. On failure, marks all labs as unreachable, and schedules a
-   * retry. In a listing, `missing` holds the error messages of failed requests.
-   * @param restartsLeft how often to start over if the event stream ends during the listing, which happens when another
-   *   engine was found
+   * retry.
+   * @param restartsLeft how often to start over if the event stream ends during the listing, which happens when the
+   *   connection switches to another engine
    */
-  async #follow(restartsLeft = 5): Promise<void> {
+  async #subscribeAndList(restartsLeft = 5): Promise<void> {
     const { signal } = this.#abort;
     try {
       // Subscribe before listing, so that no change in between is missed.
-      let hasEnded = false;
+      let hasStreamEnded = false;
       const onEnd = () => {
-        hasEnded = true;
-        this.#subscribed = false;
-        this.#scheduleRetry();
+        hasStreamEnded = true;
+        this.#isSubscribed = false;
+        this.#scheduleResubscribe();
       };
       await this.engine.events((event) => this.#handleEvent(event), onEnd, signal);
-      this.#subscribed = !hasEnded;
-      this.#retryDelayMs = resubscribeDelayMs.first;
+      this.#isSubscribed = !hasStreamEnded;
+      this.#nextResubscribeDelayMs = resubscribeDelayMs.first;
       await this.#listScope();
-      if (!this.#subscribed && restartsLeft > 0 && !signal.aborted) await this.#follow(restartsLeft - 1);
+      if (!this.#isSubscribed && restartsLeft > 0 && !signal.aborted) await this.#subscribeAndList(restartsLeft - 1);
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
       const failedListing = { nodes: [], networks: [], missing: [error.message] };
       this.#listingErrors = failedListing.missing;
       for (const lab of [...this.#resourcesByLab.keys()]) this.#markUnreachable(lab, failedListing);
-      this.#scheduleRetry();
+      this.#scheduleResubscribe();
     }
   }
 
-  #scheduleRetry(): void {
+  #scheduleResubscribe(): void {
     if (this.#abort.signal.aborted) return;
-    this.#retryTimer = setTimeout(() => void this.ensureListed(), this.#retryDelayMs);
-    this.#retryTimer.unref();
-    this.#retryDelayMs = Math.min(this.#retryDelayMs * 2, resubscribeDelayMs.most);
+    this.#resubscribeTimer = setTimeout(() => void this.ensureListed(), this.#nextResubscribeDelayMs);
+    this.#resubscribeTimer.unref();
+    this.#nextResubscribeDelayMs = Math.min(this.#nextResubscribeDelayMs * 2, resubscribeDelayMs.most);
   }
 
   #handleEvent(event: EngineEvent): void {
@@ -199,14 +203,14 @@ export class EngineInventory {
     }
     do {
       this.#refreshingNodes.set(id, false);
-      await this.#responses.track(async (sequence) => {
+      await this.#sequencer.track(async (sequence) => {
         try {
           const node = await this.engine.inspectNode(id);
-          if (this.#abort.signal.aborted || !this.#responses.accept(id, sequence)) return;
+          if (this.#abort.signal.aborted || !this.#sequencer.accept(id, sequence)) return;
           this.#replaceNode(lab, id, node);
         } catch (error) {
           if (!(error instanceof LabError)) throw error;
-          if (!this.#abort.signal.aborted) this.#listLater();
+          if (!this.#abort.signal.aborted) this.#scheduleListingRetry();
         }
       });
     } while (this.#refreshingNodes.get(id) === true);
@@ -215,29 +219,29 @@ export class EngineInventory {
 
   /** Replaces one node in the cache, or removes it if `node` is null. */
   #replaceNode(lab: string, id: string, node: FoundNode | null): void {
-    if (node === null) this.#responses.markRemoved(id);
+    if (node === null) this.#sequencer.markRemoved(id);
     const { nodes, networks } = this.#resourcesByLab.get(lab) ?? { nodes: [], networks: [] };
     const others = nodes.filter((other) => other.id !== id);
     this.#storeLab(lab, { nodes: sortByName(node === null ? others : [...others, node]), networks, missing: [] });
   }
 
   async #listScope(): Promise<void> {
-    if (this.scope === 'all') return this.#responses.track((sequence) => this.#listAll(sequence));
+    if (this.scope === 'all') return this.#sequencer.track((sequence) => this.#listAllLabs(sequence));
     await Promise.all(
-      [...this.#requestedLabs].map((lab) => this.#responses.track((sequence) => this.#listOne(lab, sequence))),
+      [...this.#requestedLabs].map((lab) => this.#sequencer.track((sequence) => this.#listOneLab(lab, sequence))),
     );
   }
 
-  async #listOne(lab: string, sequence: number): Promise<void> {
-    const found = await this.engine.list(lab);
+  async #listOneLab(lab: string, sequence: number): Promise<void> {
+    const resources = await this.engine.list(lab);
     if (this.#abort.signal.aborted) return;
-    this.#listingErrors = found.missing;
-    this.#storeListing(lab, found, sequence);
-    if (found.missing.length > 0) this.#listLater();
+    this.#listingErrors = resources.missing;
+    this.#storeListing(lab, resources, sequence);
+    if (resources.missing.length > 0) this.#scheduleListingRetry();
   }
 
   /** Lists all labs in one request. A cached lab that is not in the listing is stored as empty, which removes it. */
-  async #listAll(sequence: number): Promise<void> {
+  async #listAllLabs(sequence: number): Promise<void> {
     const listing = await this.engine.list();
     if (this.#abort.signal.aborted) return;
     this.#listingErrors = listing.missing;
@@ -250,65 +254,69 @@ export class EngineInventory {
         sequence,
       );
     }
-    if (listing.missing.length > 0) return this.#listLater();
-    this.#complete = true;
+    if (listing.missing.length > 0) return this.#scheduleListingRetry();
+    this.#hasListedAllLabs = true;
     this.on.listed();
   }
 
   /**
    * Schedules another listing. An engine can fail a request while its events continue, and nothing else would retry it.
    */
-  #listLater(): void {
-    clearTimeout(this.#listTimer);
-    this.#listTimer = setTimeout(() => {
-      if (this.#subscribed) void this.#listScope();
+  #scheduleListingRetry(): void {
+    clearTimeout(this.#listingRetryTimer);
+    this.#listingRetryTimer = setTimeout(() => {
+      if (this.#isSubscribed) void this.#listScope();
     }, resubscribeDelayMs.most).unref();
   }
 
   /**
-   * Stores a listing, except for objects about which a newer response has arrived. If `found.missing` has an error
-   * message, the listing failed, and the lab is marked as unreachable instead.
+   * Stores a listing, except for objects about which a newer response has arrived. If the listing has failed, marks the
+   * lab as unreachable instead.
    */
-  #storeListing(lab: string, found: FoundResources, sequence: number): void {
-    if (found.missing.length > 0) {
-      this.#markUnreachable(lab, found);
+  #storeListing(lab: string, resources: FoundResources, sequence: number): void {
+    if (resources.missing.length > 0) {
+      this.#markUnreachable(lab, resources);
       return;
     }
     const cached = this.#resourcesByLab.get(lab);
-    const nodesWithNewerResponse = (cached?.nodes ?? []).filter(({ id }) => this.#responses.isSuperseded(id, sequence));
-    const acceptedNodes = found.nodes.filter(({ id }) => this.#responses.accept(id, sequence));
-    const networks = this.#responses.accept(`networks of ${lab}`, sequence) ? found.networks : (cached?.networks ?? []);
-    this.#storeLab(lab, { ...found, nodes: sortByName([...acceptedNodes, ...nodesWithNewerResponse]), networks });
+    const nodesWithNewerResponse = (cached?.nodes ?? []).filter(({ id }) => this.#sequencer.isSuperseded(id, sequence));
+    const acceptedNodes = resources.nodes.filter(({ id }) => this.#sequencer.accept(id, sequence));
+    const networks = this.#sequencer.accept(`networks of ${lab}`, sequence)
+      ? resources.networks
+      : (cached?.networks ?? []);
+    this.#storeLab(lab, { ...resources, nodes: sortByName([...acceptedNodes, ...nodesWithNewerResponse]), networks });
   }
 
   /** Keeps the known nodes and marks them as unreachable, because they may still exist. */
-  #markUnreachable(lab: string, found: FoundResources): void {
+  #markUnreachable(lab: string, resources: FoundResources): void {
     const cached = this.#resourcesByLab.get(lab);
     const nodes = (cached?.nodes ?? []).map((node) => ({ ...node, state: 'unreachable' as const }));
-    this.#storeLab(lab, cached === undefined ? found : { ...cached, nodes, missing: found.missing });
+    this.#storeLab(lab, cached === undefined ? resources : { ...cached, nodes, missing: resources.missing });
   }
 
-  #storeLab(lab: string, found: FoundResources): void {
-    if (found.nodes.length + found.networks.length > 0) this.#resourcesByLab.set(lab, found);
+  #storeLab(lab: string, resources: FoundResources): void {
+    if (resources.nodes.length + resources.networks.length > 0) this.#resourcesByLab.set(lab, resources);
     else this.#resourcesByLab.delete(lab);
-    this.#scheduleFaultRefresh(lab, found);
-    this.on.found(lab, found);
+    this.#scheduleFaultRefresh(lab, resources);
+    this.on.found(lab, resources);
   }
 
   /**
-   * Schedules a refresh for when the lab's first link fault expires, because the engine sends no event for an expiry
-   * while the node has other faults.
+   * Schedules a refresh for when the lab's first link fault expires. The engine sends no event for that if the node
+   * still has other faults.
    */
   #scheduleFaultRefresh(lab: string, { networks, missing }: FoundResources): void {
     clearTimeout(this.#faultTimers.get(lab));
     this.#faultTimers.delete(lab);
-    const expiries = networks.flatMap(({ links = [] }) => links.map(({ until = Infinity }) => until));
-    if (expiries.length === 0) return;
-    const delayMs = Math.min(...expiries) - Date.now();
-    const isTimed = delayMs !== Infinity && missing.length === 0;
+    const faultExpiryTimes = networks.flatMap(({ links = [] }) => links.map(({ until = Infinity }) => until));
+    if (faultExpiryTimes.length === 0) return;
+    const delayMs = Math.min(...faultExpiryTimes) - Date.now();
+    const needsTimer = delayMs !== Infinity && missing.length === 0;
     this.#faultTimers.set(
       lab,
-      isTimed ? setTimeout(() => void this.refresh(lab), Math.max(delayMs, minFaultRefreshDelayMs)).unref() : undefined,
+      needsTimer
+        ? setTimeout(() => void this.refresh(lab), Math.max(delayMs, minFaultRefreshDelayMs)).unref()
+        : undefined,
     );
   }
 }

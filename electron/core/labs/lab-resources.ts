@@ -10,7 +10,7 @@ import { readRequestOrGuess } from './lab-view.ts';
 export class LabResources {
   /** The engine's latest listing. */
   found: FoundResources = { nodes: [], networks: [], missing: [] };
-  /** The link faults that are set now. */
+  /** The link faults that are in effect. */
   links = noLinks;
   /** The lab's recipe, or undefined if this backend does not know it. */
   recipe: Recipe | undefined;
@@ -39,16 +39,19 @@ export class LabResources {
     return readRequestOrGuess(this.lab, this.found);
   }
 
-  /** Takes a new listing. With `keepsLostNodes`, a node that is missing from it stays, in the state `gone`. */
-  update(found: FoundResources, { keepsLostNodes }: { readonly keepsLostNodes: boolean }): void {
-    const listed = new Set(found.nodes.map(({ node }) => node));
-    const isLost = ({ node }: FoundNode) => !listed.has(node) && !this.#removedByRun.includes(node);
-    const lost = keepsLostNodes ? this.nodes.filter(isLost) : [];
-    this.#removedByRun = this.#removedByRun.filter((node) => listed.has(node));
-    this.#lostNodes = lost.map((node) => ({ ...node, state: 'gone' as const, attached: [] }));
-    this.found = found;
-    this.recipe = findLabRecipe(this.recipes, this.request, found);
-    this.links = buildKnownLinks(found, this.recipe?.info.entryRole);
+  /**
+   * Stores a new listing. With `keepsLostNodes`, a node that has disappeared from it stays in `nodes`, in the state
+   * `gone`.
+   */
+  update(listing: FoundResources, { keepsLostNodes }: { readonly keepsLostNodes: boolean }): void {
+    const listedNames = new Set(listing.nodes.map(({ node }) => node));
+    const isLost = ({ node }: FoundNode) => !listedNames.has(node) && !this.#removedByRun.includes(node);
+    const lostNodes = keepsLostNodes ? this.nodes.filter(isLost) : [];
+    this.#removedByRun = this.#removedByRun.filter((node) => listedNames.has(node));
+    this.#lostNodes = lostNodes.map((node) => ({ ...node, state: 'gone' as const, attached: [] }));
+    this.found = listing;
+    this.recipe = findLabRecipe(this.recipes, this.request, listing);
+    this.links = buildKnownLinks(listing, this.recipe?.info.entryRole);
   }
 
   /** Notes the nodes that a run has removed, so that they do not count as lost when the listing catches up. */

@@ -14,8 +14,8 @@ import { findLabRecipe, getLabRecipe } from '../recipes/catalogue.ts';
 import { getNodeImageName } from '../recipes/node-setup.ts';
 
 /**
- * How long the nodes of a lab have to respond before a plan is made. A plan needs the complete view, and 10 s is too
- * short on a busy machine.
+ * How long the nodes of a lab have to respond before a plan is made. It is generous because a plan needs the complete
+ * view, even on a busy machine.
  */
 export const planInspectTimeoutMs = 30_000;
 
@@ -33,32 +33,39 @@ export interface LabWithRecipe extends LabContext {
  *   'source/unreadable' if its labels cannot be read
  */
 export async function readLab(deps: RunsDeps, lab: string): Promise<LabWithRecipe> {
-  const { found, view } = await inspectLab(deps, lab);
-  const request = readLabRequest(lab, found);
-  const recipe = getLabRecipe(deps.recipes, request, found);
-  const subnets = deriveLabSubnets(found, listNetworkRoles(recipe, request));
+  const { found: resources, view } = await inspectLab(deps, lab);
+  const request = readLabRequest(lab, resources);
+  const recipe = getLabRecipe(deps.recipes, request, resources);
+  const subnets = deriveLabSubnets(resources, listNetworkRoles(recipe, request));
   if (subnets === null) {
     throw new LabError('engine/not-found', `The networks of ${lab} are missing.`, {
       fix: `Finish or destroy ${lab}.`,
     });
   }
-  return { recipe, request, subnets, found, view, ...(await resolveImageTags(deps.images, recipe, request)) };
+  return {
+    recipe,
+    request,
+    subnets,
+    found: resources,
+    view,
+    ...(await resolveImageTags(deps.images, recipe, request)),
+  };
 }
 
 /**
- * Returns a lab's objects in the engine and a fresh view of it. Works even if its recipe is unknown or its networks are
- * missing.
+ * Returns a lab's resources in the engine and a fresh view of it. Works even if its recipe is unknown or its networks
+ * are missing.
  */
 export async function inspectLab(
   deps: Pick<RunsDeps, 'labs' | 'recipes'>,
   lab: string,
 ): Promise<{ readonly found: FoundResources; readonly view: LabView }> {
   const view = await deps.labs.inspect(lab, { timeout: planInspectTimeoutMs });
-  const found = await deps.labs.find(lab);
-  const request = readRequestOrGuess(lab, found);
-  const recipe = findLabRecipe(deps.recipes, request, found);
-  const subnets = recipe === undefined ? null : deriveLabSubnets(found, listNetworkRoles(recipe, request));
-  return { found, view: subnets === null ? view : withNodeNames(view, subnets) };
+  const resources = await deps.labs.find(lab);
+  const request = readRequestOrGuess(lab, resources);
+  const recipe = findLabRecipe(deps.recipes, request, resources);
+  const subnets = recipe === undefined ? null : deriveLabSubnets(resources, listNetworkRoles(recipe, request));
+  return { found: resources, view: subnets === null ? view : withNodeNames(view, subnets) };
 }
 
 /** Resolves the engine's tags for a recipe's images. */
@@ -68,11 +75,14 @@ export async function resolveImageTags(
   request: LabRequest,
 ): Promise<Pick<LabContext, 'image' | 'otherImages'>> {
   const { otherImages = [] } = recipe;
-  const tags = otherImages.map(async (folder) => [folder, await images.tag(folder)] as const);
-  return { image: await images.tag(getNodeImageName(recipe, request)), otherImages: new Map(await Promise.all(tags)) };
+  const tagsByFolder = otherImages.map(async (folder) => [folder, await images.tag(folder)] as const);
+  return {
+    image: await images.tag(getNodeImageName(recipe, request)),
+    otherImages: new Map(await Promise.all(tagsByFolder)),
+  };
 }
 
-/** Lists the roles of a lab's networks. Each network has its own subnet. */
+/** Lists the role of each network of a lab, e.g. `underlay`. Each network has its own subnet. */
 export function listNetworkRoles(recipe: Pick<Recipe, 'networks'>, request: LabRequest): readonly string[] {
   return recipe.networks(request).map(({ role }) => role);
 }

@@ -20,9 +20,9 @@ const maxConcurrentNodeCalls = 10;
  */
 export class ConnectedEngine {
   /**
-   * A proxy that stays valid across reconnections, so that a run that failed in between can be retried. Without a
-   * connection, most calls throw `engine/unreachable` or `engine/denied`. `list` reports the problem in `missing`
-   * instead, and `events` waits.
+   * A proxy that stays valid across reconnections, so that a run that failed during an outage can be retried. Without a
+   * connection, most calls throw `engine/unreachable` or `engine/denied`. The exceptions are `list`, which returns the
+   * error in its result, and `events`, which waits for a connection.
    */
   readonly engine: Engine;
   #lastListing: FoundResources;
@@ -30,7 +30,7 @@ export class ConnectedEngine {
    * Whether `lastListing` covers all of the engine's labs. A partial listing is not stored, because that would drop the
    * other labs.
    */
-  #isComplete: boolean;
+  #coversAllLabs: boolean;
   /**
    * The names of this engine's labs that are hidden because an engine of higher priority has labs with the same names.
    */
@@ -43,7 +43,7 @@ export class ConnectedEngine {
   ) {
     this.engine = this.#createReconnectingProxy();
     this.#lastListing = storedListing;
-    this.#isComplete = storedListing !== emptyListing;
+    this.#coversAllLabs = storedListing !== emptyListing;
   }
 
   /** The engine's target, even while the engine is unresponsive; null if it was never found. */
@@ -63,15 +63,14 @@ export class ConnectedEngine {
   /**
    * Updates the last known listing, and stores it on disk for later processes.
    * @param requestedAt when the engine was queried
-   * @param isFullListing whether all of its labs were listed. Otherwise `listing` is `lastListing` with a partial
-   *   update
+   * @param isFullListing false if only some labs were queried, and the rest of `listing` comes from `lastListing`
    */
   updateListing(listing: FoundResources, requestedAt: number, isFullListing = false): void {
     this.#lastListing = listing;
-    this.#isComplete ||= isFullListing;
-    // The next process must also query an engine that has only snapshots of destroyed labs.
+    this.#coversAllLabs ||= isFullListing;
+    // The store checks this because an engine without labs must still be queried if it has snapshots.
     const hasSnapshots = async () => (await this.engine.snapshots.list()).length > 0;
-    if (this.target !== null && this.#isComplete)
+    if (this.target !== null && this.#coversAllLabs)
       this.labStore?.write(this.target.name, listing, requestedAt, hasSnapshots);
   }
 
@@ -90,7 +89,7 @@ export class ConnectedEngine {
   #createReconnectingProxy(): Engine {
     const { watch } = this;
     const currentEngine = () => watch.engine();
-    const limit = pLimit(maxConcurrentNodeCalls);
+    const limitConcurrency = pLimit(maxConcurrentNodeCalls);
     return {
       get traits() {
         return currentEngine().traits;
@@ -103,18 +102,17 @@ export class ConnectedEngine {
       ...createRoutedNodeAccess(currentEngine),
       images: createForwardingProxy(() => currentEngine().images),
       networks: createForwardingProxy(() => currentEngine().networks, {
-        // A network is the first object of every lab, so this is where the store learns that the engine is about to
-        // have one.
+        // Every lab begins with a network. So tell the store now that this engine is about to have a lab.
         create: async (spec, signal) => {
           if (this.target !== null) await this.labStore?.expectLab(this.target.name);
           return currentEngine().networks.create(spec, signal);
         },
       }),
       nodes: createForwardingProxy(() => currentEngine().nodes, {
-        create: (spec, signal) => limit(() => currentEngine().nodes.create(spec, signal)),
-        start: (id, onCommand) => limit(() => currentEngine().nodes.start(id, onCommand)),
-        stop: (id, graceSeconds) => limit(() => currentEngine().nodes.stop(id, graceSeconds)),
-        remove: (id, options) => limit(() => currentEngine().nodes.remove(id, options)),
+        create: (spec, signal) => limitConcurrency(() => currentEngine().nodes.create(spec, signal)),
+        start: (id, onCommand) => limitConcurrency(() => currentEngine().nodes.start(id, onCommand)),
+        stop: (id, graceSeconds) => limitConcurrency(() => currentEngine().nodes.stop(id, graceSeconds)),
+        remove: (id, options) => limitConcurrency(() => currentEngine().nodes.remove(id, options)),
       }),
       links: createForwardingProxy(() => currentEngine().links),
       sidecars: createForwardingProxy(() => currentEngine().sidecars),

@@ -12,7 +12,7 @@ import type { RunsDeps } from '../../core/runs/deps.ts';
 import { findWrittenDatabase, type TrialLab } from './trial-lab.ts';
 import { neverCancelled, catchFailureMessage, type Cancellable } from './condition-waiter.ts';
 
-/** A part of the rollback after a trial that failed, so the lab is not as it was before. */
+/** A failure during the rollback that follows a trial. It leaves the lab different from before. */
 export interface RollbackFailure {
   /** A summary for users, e.g. `Not all faults were ended`. */
   readonly summary: string;
@@ -23,7 +23,8 @@ export interface RollbackFailure {
 
 /**
  * The state of one trial (a drill, experiment or proof) in a user's lab: its test clients, their rows, its faults, and
- * the record from which the lab can be rolled back. `runTrial` drives it. Constructing it does not change the lab.
+ * the record from which the lab can be rolled back. Constructing it does not change the lab. `runTrial` drives it
+ * through `begin`, `stopClients`, `removeRows`, `end` and `close`.
  */
 export class Trial {
   readonly name: string;
@@ -32,7 +33,7 @@ export class Trial {
   readonly rows: TrialRows;
   readonly timeline = new FaultTimeline();
   readonly faults: TrialFaults;
-  /** The failures of the rollback: what is left to clean up. */
+  /** What the rollback has failed to undo. */
   readonly cleanupFailures: RollbackFailure[] = [];
   /** Whether the lab is rolled back. False while `quorate finish` would have something to clean up. */
   isRolledBack = true;
@@ -52,7 +53,7 @@ export class Trial {
   }
 
   /**
-   * Stores the trial's record. This and the next four methods implement `TrialSubject` for `runTrial`.
+   * Stores the trial's record.
    * @throws LabError 'lab/busy'
    */
   async begin(): Promise<void> {
@@ -60,9 +61,13 @@ export class Trial {
     this.isRolledBack = false;
   }
 
+  /**
+   * Stops the clients, and waits for their pending writes.
+   * @returns whether the lab still exists
+   */
   async stopClients(): Promise<boolean> {
     this.clients.stop();
-    if (await this.#isGone()) return false;
+    if (await this.#isLabGone()) return false;
     await catchFailureMessage(this.clients.finish(neverCancelled));
     return true;
   }
@@ -72,7 +77,10 @@ export class Trial {
     if (failure !== null) throw new LabError('source/silent', failure);
   }
 
-  /** Removes the record after a complete rollback. Otherwise it stays without a process, for `quorate finish`. */
+  /**
+   * Removes the record after a complete rollback. Otherwise marks it as owned by no process, so that `quorate finish`
+   * completes the rollback.
+   */
   end(isRolledBack: boolean): Promise<void> {
     this.isRolledBack = isRolledBack;
     return isRolledBack ? this.open.forget(this.name, this.record.id) : this.updateRecord({ process: null });
@@ -101,13 +109,15 @@ export class Trial {
   }
 
   /**
-   * Whether a node has a client that only connects to the server on that node. A client that discovers its server can
-   * reach either side of a split brain.
+   * Whether a node has a client that always connects to the server on that node. Other clients discover their server,
+   * so they can reach either side of a split brain.
    */
   isClientPinned(node: string): boolean {
-    if (!this.record.clients.includes(node)) return false;
-    // `local` is the endpoint that the client uses on its own node. If its `node` is null, it leads to no fixed server.
-    const discoversServer = this.clients.parts.createClient(node).local?.node === null;
+    const { clients: clientNodes } = this.record;
+    if (!clientNodes.includes(node)) return false;
+    // An endpoint names the node of its server, unless that server is not fixed.
+    const endpoint = this.clients.parts.createClient(node).local;
+    const discoversServer = endpoint?.node === null;
     return !discoversServer;
   }
 
@@ -126,12 +136,13 @@ export class Trial {
    */
   findLeader(view: LabView): string | null {
     const leaders = this.listLeaders(view);
-    const promoted = this.record.leaders.findLast((node) => leaders.includes(node));
-    return (leaders.length === 1 ? leaders[0] : promoted) ?? null;
+    const { leaders: leaderHistory } = this.record;
+    const latestLeader = leaderHistory.findLast((node) => leaders.includes(node));
+    return (leaders.length === 1 ? leaders[0] : latestLeader) ?? null;
   }
 
   /** Whether the lab was destroyed or restored from a snapshot during the trial. */
-  async #isGone(): Promise<boolean> {
+  async #isLabGone(): Promise<boolean> {
     const containerIds = [...this.lab.found.nodes.map(({ id }) => id), ...this.sockets.replacedContainerIds.values()];
     try {
       const { nodes } = await this.deps.labs.find(this.name);

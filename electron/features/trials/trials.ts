@@ -30,7 +30,7 @@ import type { RunPlanner } from '../../core/runs/plans.ts';
 import { buildUpgradeExperiment } from './experiment/upgrade.ts';
 import { planReplace } from '../../core/runs/replace-member.ts';
 
-/** Where trials store their rollback records and their results. */
+/** Where trials store their results, and the records from which an unfinished (open) trial is rolled back. */
 export interface TrialStores {
   readonly open: OpenTrials;
   readonly results: Pick<Results, 'storeDrill' | 'storeExperiment' | 'storeProof'>;
@@ -56,17 +56,16 @@ export class Trials {
    */
   async drill(lab: string, request: DrillParameters): Promise<StartedRun> {
     const run = { kind: 'drill', lab, title: `Drill on ${lab}` } as const;
-    return { runId: await this.runs.change(run, (_plans, deps) => planDrill(deps, lab, request, this.stores)) };
+    return { runId: await this.runs.change(run, (_planner, deps) => planDrill(deps, lab, request, this.stores)) };
   }
 
   /**
-   * Repairs the node that a drill left broken. The new run shows the same drill.
+   * Starts a run that repairs the node that the drill `runId` left broken. It continues that drill's display.
    * @throws LabError 'input/invalid' if no node is broken
    */
   async repair(runId: string): Promise<StartedRun> {
     const run = this.runs.getRun(runId);
     this.runs.refuseBusy(run.lab);
-    // `planRepair` is the plan that a finished run offers as its continuation.
     const { planRepair: repairPlan } = run;
     if (repairPlan === null) throw new LabError('input/invalid', 'No node of this run is broken.', { field: 'runId' });
     const { kind, lab, title } = repairPlan;
@@ -94,34 +93,34 @@ export class Trials {
 
   /**
    * Starts an upgrade of all nodes, as an experiment in which clients write. Returns null if the input is another
-   * action, names a single node, or the recipe has no versions.
+   * action, if it names a single node, or if the recipe has no versions.
    * @throws LabError as {@link experiment}
    */
   async upgradeAll(lab: string, { action, node, settings = {} }: ActionInput): Promise<StartedRun | null> {
     if (action !== upgradeId || node !== undefined) return null;
     const deps = await this.runs.getLabDeps(lab);
-    const found = await deps.labs.find(lab);
-    const { versions } = getLabRecipe(deps.recipes, readLabRequest(lab, found), found);
+    const foundLab = await deps.labs.find(lab);
+    const { versions } = getLabRecipe(deps.recipes, readLabRequest(lab, foundLab), foundLab);
     if (versions === undefined) return null;
     const force = String(settings[forceParameter.key]) === 'true';
-    return this.#startExperiment(lab, force, async (plans) =>
-      buildUpgradeExperiment(versions, { ...(await plans.actionRequest(lab)), node: null, settings }),
+    return this.#startExperiment(lab, force, async (planner) =>
+      buildUpgradeExperiment(versions, { ...(await planner.actionRequest(lab)), node: null, settings }),
     );
   }
 
   async #startExperiment(
     lab: string,
     force: boolean,
-    readExperiment: (plans: RunPlanner) => Promise<NamedExperiment>,
+    readExperiment: (planner: RunPlanner) => Promise<NamedExperiment>,
   ): Promise<StartedRun> {
     const runId = await this.runs.change(
       { kind: 'experiment', lab, title: `Experiment on ${lab}` },
-      async (plans, deps) =>
-        planExperiment(deps, lab, await readExperiment(plans), {
+      async (planner, deps) =>
+        planExperiment(deps, lab, await readExperiment(planner), {
           ...this.stores,
           force,
-          planAction: (request) => plans.actionSteps(lab, request),
-          planReplace: (node) => planReplace(deps, plans, lab, { node, force }),
+          planAction: (request) => planner.actionSteps(lab, request),
+          planReplace: (node) => planReplace(deps, planner, lab, { node, force }),
         }),
     );
     return { runId };
@@ -139,6 +138,6 @@ export class Trials {
    */
   async prove(lab: string, request: ProofParameters): Promise<StartedRun> {
     const run = { kind: 'prove', lab, title: proofTitle(lab) } as const;
-    return { runId: await this.runs.change(run, (_plans, deps) => planProof(deps, run, request, this.stores)) };
+    return { runId: await this.runs.change(run, (_planner, deps) => planProof(deps, run, request, this.stores)) };
   }
 }

@@ -25,8 +25,8 @@ export type PreseedPlaceholder = (typeof preseedPlaceholders)[number];
 const placeholderPattern = new RegExp(String.raw`\$(${preseedPlaceholders.join('|')})(?![A-Za-z0-9_])`, 'g');
 
 /**
- * Replaces the placeholders in a template by these values, and returns the pieces of the text. Placeholders without a
- * value are kept.
+ * Replaces the placeholders in a template by `values`, and keeps those that have none. Returns the text as a list of
+ * pieces, with each value as a piece of its own.
  */
 export function fillPlaceholders(
   template: string,
@@ -52,11 +52,15 @@ export function usesPlaceholder(template: string, placeholder: PreseedPlaceholde
  * Returns the default preseed for the first node, as in LXD's documentation: a pool, a bridge, the default profile, and
  * a cluster.
  */
-export function bootstrapTemplate({ bridge, hasPassword }: LxdDialect, join: JoinMethod, separate: boolean): string {
+export function bootstrapTemplate(
+  { bridge, hasPassword }: LxdDialect,
+  joinMethod: JoinMethod,
+  hasSeparateClientNetwork: boolean,
+): string {
   return [
     'config:',
-    ...(hasPassword && join === 'password' ? ['  core.trust_password: $PASSWORD'] : []),
-    ...(separate
+    ...(hasPassword && joinMethod === 'password' ? ['  core.trust_password: $PASSWORD'] : []),
+    ...(hasSeparateClientNetwork
       ? ['  core.https_address: $API_ADDRESS:8443', '  cluster.https_address: $ADDRESS:8443']
       : ['  core.https_address: $ADDRESS:8443']),
     '  images.auto_update_interval: 15',
@@ -95,9 +99,9 @@ export type JoinMethod = 'token' | 'password';
  * Returns the default preseed for joining nodes. With a password instead of a token, it also contains the address and
  * certificate of the cluster.
  */
-export function joinTemplate(join: JoinMethod): string {
-  const common = ['cluster:', '  enabled: true', '  server_name: $NODE', '  server_address: $ADDRESS:8443'];
-  const byPassword = [
+export function joinTemplate(joinMethod: JoinMethod): string {
+  const commonLines = ['cluster:', '  enabled: true', '  server_name: $NODE', '  server_address: $ADDRESS:8443'];
+  const passwordLines = [
     '  cluster_address: $BOOTSTRAP_ADDRESS:8443',
     '  cluster_certificate: "$CERTIFICATE"',
     '  cluster_password: $PASSWORD',
@@ -107,5 +111,5 @@ export function joinTemplate(join: JoinMethod): string {
     '    key: source',
     '    value: ""',
   ];
-  return [...common, ...(join === 'token' ? ['  cluster_token: $TOKEN'] : byPassword), ''].join('\n');
+  return [...commonLines, ...(joinMethod === 'token' ? ['  cluster_token: $TOKEN'] : passwordLines), ''].join('\n');
 }

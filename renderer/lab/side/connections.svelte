@@ -17,17 +17,18 @@
 
   const lab = getLab();
   const words = labWords.side.connect;
+  const showsPresent = $derived(lab.past.shownTime === null);
 </script>
 
-{#if connections.length > 0 && lab.past.shownTime === null}
-  <Section title={words.title} note={words.note} folded>
+{#if connections.length > 0 && showsPresent}
+  <Section title={words.title} note={words.note} startsCollapsed>
     {#if lab.recipe !== undefined && isUserRecipe(lab.recipe)}<p class="sub t12">{words.foreign}</p>{/if}
-    {#each connections as { title, forward, commands }, index (index)}
+    {#each connections as { title, forward: forwardCommand, commands: clientCommands }, index (index)}
       <div class="way" role="group" aria-label={title}>
         <h4 class="t12">{title}</h4>
-        <TypedCommand lines={[forward]} />
+        <TypedCommand lines={[forwardCommand]} />
         <p class="sub t12">{words.then}</p>
-        <TypedCommand lines={commands} />
+        <TypedCommand lines={clientCommands} />
       </div>
     {/each}
   </Section>

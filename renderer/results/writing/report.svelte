@@ -9,19 +9,17 @@
 
   /** The report of a Keep writing session on the Results page: links to the incidents that occurred during it. */
   interface Props {
-    counts: StoredWriting;
+    session: StoredWriting;
     /** The results of all labs, newest first. */
     results: readonly ResultEntry[];
-    /** The lab in whose screen the links open, or null for the page of all labs. */
+    /** The lab whose results screen the links open, or null to open the screen for all labs. */
     lab: string | null;
   }
-  let { counts, results, lab }: Props = $props();
+  let { session, results, lab }: Props = $props();
 
+  const overlapsSession = (startedAt: number, endedAt: number) => startedAt <= session.until && endedAt >= session.at;
   const isOverlappingIncident = (result: ResultEntry) =>
-    result.kind === 'incident' &&
-    result.lab === counts.lab &&
-    result.at <= counts.until &&
-    result.figures.until >= counts.at;
+    result.kind === 'incident' && result.lab === session.lab && overlapsSession(result.at, result.figures.until);
   const lines = $derived(
     results
       .filter(isOverlappingIncident)

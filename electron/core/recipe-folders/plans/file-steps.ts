@@ -28,9 +28,8 @@ export interface StepListRequest {
   /** Set if the nodes in `nodes` are down or gone. Steps that would run on them are omitted. */
   readonly isNodeDown?: boolean;
   /**
-   * For `prepare` and `bootstrap`: the nodes remember each step that has succeeded, and do not run it again. A
-   * `bootstrap` step that does not have `on: node` runs only once, on behalf of all founders (the nodes that run
-   * `bootstrap`).
+   * Set for the steps of `prepare` and `bootstrap`. The nodes then remember each step that has succeeded, and do not
+   * run it again.
    */
   readonly once?: 'prepare' | 'bootstrap';
   /**
@@ -44,7 +43,9 @@ export interface StepListRequest {
   readonly isLeaderLater?: boolean;
 }
 
-/** The names under which an earlier wait captures the new leader, for {@link StepListRequest.isLeaderLater}. */
+/**
+ * The names under which an earlier step captures the new leader, for {@link StepListRequest.isLeaderCapturedAtRunTime}.
+ */
 export const leaderCaptureNames = { leader: 'new-leader', leaderAddress: 'new-leader-address' } as const;
 
 /**
@@ -53,8 +54,8 @@ export const leaderCaptureNames = { leader: 'new-leader', leaderAddress: 'new-le
  * its own instance.
  */
 export class FileStepPlanner {
-  /** For each saved variable, a function that returns the name of its captured value for a given node. */
-  #saved = new Map<string, (node: string) => string>();
+  /** For each saved variable, a function that returns the name under which its value for a given node is captured. */
+  #captureNameGetters = new Map<string, (node: string) => string>();
 
   constructor(private readonly lab: Pick<LabContext, 'request' | 'subnets'>) {}
 
@@ -64,20 +65,20 @@ export class FileStepPlanner {
    */
   branch(): FileStepPlanner {
     const branch = new FileStepPlanner(this.lab);
-    branch.#saved = new Map(this.#saved);
+    branch.#captureNameGetters = new Map(this.#captureNameGetters);
     return branch;
   }
 
   /**
    * Plans one list of steps. Each step of the recipe becomes one plan step, with one chain of commands for each node in
-   * `request.nodes`. A chain runs the script in each target, i.e. each node that the step's `on` selects. A step
-   * without any target is omitted.
+   * `request.nodes`. A chain runs the script in each *target*: a node that the step's `on` selects. A step without any
+   * target is omitted.
    * @throws LabError 'input/invalid' if a step needs a member or a leader, and there is none
    */
   plan(request: StepListRequest): readonly StepOf<'commands'>[] {
     return request.steps.flatMap((step, index) => {
       const [firstNode = ''] = request.nodes;
-      // A shared step runs once for all founders (the nodes that run `bootstrap`), rather than once for each.
+      // A `bootstrap` step runs only once on behalf of all nodes, unless it has `on: node`.
       const isShared = request.once === 'bootstrap' && step.on !== 'node';
       const nodes = isShared ? [firstNode] : request.nodes;
       const getCaptureName = (node: string) => `${step.save ?? ''}:${isShared ? firstNode : node}`;
@@ -85,7 +86,7 @@ export class FileStepPlanner {
         listTargetNodes(step, node, request).map((target): NodeCommand => {
           const isOnce = request.once === 'bootstrap' || (request.once === 'prepare' && target === node);
           const onceName = isOnce ? `${request.once}-${index + 1}` : null;
-          // The output to save is not known yet, so `isSecret` gets an empty value and judges only by the name. With
+          // The output to save is not known yet, so only its name can show whether it is secret. With
           // `hasUnknownFormat`, the output is also masked later if it looks like a secret.
           return {
             node: target,
@@ -99,15 +100,14 @@ export class FileStepPlanner {
           };
         }),
       );
-      if (step.save !== null) this.#saved.set(step.save, getCaptureName);
+      if (step.save !== null) this.#captureNameGetters.set(step.save, getCaptureName);
       if (chains.flat().length === 0) return [];
       const title = request.label === undefined ? step.title : `${step.title} (${request.label})`;
       return commandsStep(`${request.id}:${index + 1}`, title, chains, {
         timeout: step.timeout * 1000,
         ...(step.check && { isCheck: true }),
-        // A switchover has no undo (`noWayBack`), so a cancellation waits for the step (`mustFinish`). If the step
-        // fails, its own script must roll back. `hadNoEffect` is the command that tests whether a failed step has left
-        // everything unchanged, and is therefore simply `true`.
+        // A switchover cannot be undone from outside: if the step fails, its own script must roll back. So the check
+        // that a failed step had no effect is the command `true`, which always passes.
         ...(request.isSwitchover === true && !step.check
           ? { noWayBack: { mustFinish: true, hadNoEffect: on(firstNode, 'true') } }
           : {}),
@@ -123,7 +123,7 @@ export class FileStepPlanner {
    * @param target the node in which the script runs
    */
   #buildEnvironment(
-    { run }: FileStep,
+    { run: script }: FileStep,
     request: StepListRequest,
     node: string,
     target: string,
@@ -133,63 +133,67 @@ export class FileStepPlanner {
       ...Object.entries(buildStepVariables(request.members, this.lab)),
       ...leaderCaptures.map(([name, captured]) => [name, { captured }] as const),
       ...Object.entries(request.settings ?? {}).map(([name, value]) => [name, String(value)] as const),
-      ...[...this.#saved].map(([name, getCaptureName]) => [name, { captured: getCaptureName(node) }] as const),
+      ...[...this.#captureNameGetters].map(
+        ([name, getCaptureName]) => [name, { captured: getCaptureName(node) }] as const,
+      ),
     ];
     return {
       // A script that runs in another node gets the `$node` and `$address` of the node that the step is about.
       ...(target === node ? {} : { node, address: getFolderNodeAddress(node, this.lab.subnets) }),
-      ...Object.fromEntries(values.filter(([name]) => mentionsVariable(run, name))),
+      ...Object.fromEntries(values.filter(([name]) => mentionsVariable(script, name))),
     };
   }
 
   /**
-   * Builds the argv of `run-script`, the program in a node that runs a script from its stdin. `--retry` repeats a
-   * failed script for that many seconds, and `--if` limits retries to failures whose output contains the given text.
-   * `--keep` stores the output of a `--once` step, so that a later run can still save it.
-   * @param once the name under which the node remembers that the step has succeeded, or null to run it every time
+   * Builds the argv of `run-script`, the program in a node that runs a script from its stdin.
+   * - `--retry` repeats a failed script for that many seconds.
+   * - `--if` limits retries to failures whose output contains the given text.
+   * - `--keep` stores the output of a `--once` step, so that it is still available when the step is skipped.
+   * @param onceName the name under which the node remembers that the step has succeeded, or null to run it every time
    */
-  #buildArgv({ user, retry, timeout, save }: FileStep, once: string | null): readonly string[] {
+  #buildArgv({ user, retry, timeout, save }: FileStep, onceName: string | null): readonly string[] {
     // Emulated virtual machines are slow. Their engine gives a step more time, so extend the retries as well.
-    const seconds = usesVirtualMachines(this.lab.request) ? timeout * 10 : timeout;
+    const retrySeconds = usesVirtualMachines(this.lab.request) ? timeout * 10 : timeout;
+    const retryOnOutputTexts = typeof retry === 'boolean' ? [] : retry;
     return [
       'run-script',
       ...(user === null ? [] : ['--user', user]),
-      ...(retry === false ? [] : ['--retry', String(seconds)]),
-      ...(typeof retry === 'boolean' ? [] : retry.flatMap((text) => ['--if', text])),
-      ...(once === null ? [] : ['--once', once, ...(save === null ? [] : ['--keep'])]),
+      ...(retry === false ? [] : ['--retry', String(retrySeconds)]),
+      ...retryOnOutputTexts.flatMap((text) => ['--if', text]),
+      ...(onceName === null ? [] : ['--once', onceName, ...(save === null ? [] : ['--keep'])]),
     ];
   }
 }
 
 /**
  * Resolves the `on` of a step to the nodes in which its script runs, when it is run for `node`. `on` is `node`,
- * `others`, `all`, `leader` or `peer`. The peer is the first other usable member, or `node` itself in a bootstrap or if
- * there is no other.
+ * `others`, `all`, `leader` or `peer`.
  */
 function listTargetNodes(
   { on, title }: FileStep,
   node: string,
   { members, isNodeDown, once, isLeaderLater }: StepListRequest,
 ): readonly string[] {
-  const others = members.usable.filter((one) => one !== node);
-  const self = isNodeDown === true ? [] : [node];
-  if (on === 'node') return self;
-  if (on === 'others' || on === 'all') return [...others, ...(on === 'all' ? self : [])].toSorted();
-  const peer = once === 'bootstrap' ? node : (others[0] ?? self[0]);
-  // If the leader is not known yet, the peer is a placeholder that the command's `nodeFrom` replaces.
+  const otherMembers = members.usable.filter((one) => one !== node);
+  const ownNodeIfUp = isNodeDown === true ? [] : [node];
+  if (on === 'node') return ownNodeIfUp;
+  if (on === 'others' || on === 'all') return [...otherMembers, ...(on === 'all' ? ownNodeIfUp : [])].toSorted();
+  // In a bootstrap there is no cluster yet, so the node is its own peer.
+  const peer = once === 'bootstrap' ? node : (otherMembers[0] ?? ownNodeIfUp[0]);
+  // If the leader is not known yet, the peer is a placeholder that is replaced while the plan runs.
   const target = on === 'peer' || isLeaderLater === true ? peer : members.leader;
   if (typeof target === 'string') return [target];
-  const missing = on === 'peer' ? 'a running member' : 'a leader';
-  throw new LabError('input/invalid', `The step "${title}" needs ${missing}, and there is none.`, {
+  const requirement = on === 'peer' ? 'a running member' : 'a leader';
+  throw new LabError('input/invalid', `The step "${title}" needs ${requirement}, and there is none.`, {
     field: 'node',
     fix: 'Start the nodes that are down, or wait until one is elected.',
   });
 }
 
 /** Builds the message for a failed step, with the line of its output that best explains the failure. */
-function explainFailure({ title, timeout, check }: FileStep, output: string, node: string, timedOut: boolean) {
+function explainFailure({ title, timeout, check: isCheck }: FileStep, output: string, node: string, timedOut: boolean) {
   const reason = sanitiseScriptText(findCauseLine(output));
-  if (check && !timedOut && reason !== '') return { message: `Refused by the check on ${node}: ${reason}` };
+  if (isCheck && !timedOut && reason !== '') return { message: `Refused by the check on ${node}: ${reason}` };
   const outcome = timedOut ? `did not end within ${timeout} s` : 'failed';
   return {
     message: `The step "${title}" ${outcome} on ${node}${reason === '' ? ', and printed nothing.' : `: ${reason}`}`,

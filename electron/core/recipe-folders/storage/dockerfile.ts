@@ -7,12 +7,15 @@ export const parentImage = 'node';
 
 const parentName = `quorate/${parentImage}`;
 /** Matches `FROM quorate/node`, optionally followed by `AS name`. It captures the text before the image's name. */
-const fromParent = new RegExp(`^([ \\t]*FROM[ \\t]+)${parentName}(?=[ \\t]+AS[ \\t]+[\\w.-]+[ \\t]*$|[ \\t]*$)`, 'gim');
+const fromParentPattern = new RegExp(
+  `^([ \\t]*FROM[ \\t]+)${parentName}(?=[ \\t]+AS[ \\t]+[\\w.-]+[ \\t]*$|[ \\t]*$)`,
+  'gim',
+);
 
 interface Instruction {
   /** The instruction's keyword, in capitals. */
   readonly word: string;
-  /** The instruction's arguments, including continued lines. */
+  /** Everything after the keyword, including continued lines. */
   readonly rest: string;
   readonly line: number;
 }
@@ -20,25 +23,25 @@ interface Instruction {
 type Refusal = readonly [message: string, fix: string];
 
 /** Returns the Dockerfile with `FROM quorate/node` replaced by the tag that the base image has in the engine. */
-export const setParentImageTag = (text: string, tag: string): string => text.replaceAll(fromParent, `$1${tag}`);
+export const setParentImageTag = (text: string, tag: string): string => text.replaceAll(fromParentPattern, `$1${tag}`);
 
-const versionLine = /^([ \t]*ARG[ \t]+VERSION=)current(?=[ \t\r]*$)/gm;
+const versionLinePattern = /^([ \t]*ARG[ \t]+VERSION=)current(?=[ \t\r]*$)/gm;
 
 /**
  * Whether the Dockerfile has the line `ARG VERSION=current`, which is needed to build the older image for `upgrade`.
  */
-export const hasVersionLine = (text: string): boolean => text.search(versionLine) !== -1;
+export const hasVersionLine = (text: string): boolean => text.search(versionLinePattern) !== -1;
 
-/** Returns the Dockerfile for the older image (`VERSION=previous`) if `isPrevious`, otherwise unchanged. */
-export const selectDockerfileVersion = (text: string, isPrevious: boolean): string =>
-  isPrevious ? text.replaceAll(versionLine, '$1previous') : text;
+/** Returns the Dockerfile for the older image (`VERSION=previous`) if `isOlderImage`, otherwise unchanged. */
+export const selectDockerfileVersion = (text: string, isOlderImage: boolean): string =>
+  isOlderImage ? text.replaceAll(versionLinePattern, '$1previous') : text;
 
 /**
  * Lists everything in a recipe's Dockerfile that Quorate refuses to build, or that would break its nodes. Only the last
  * stage must be based on Quorate's node image.
  */
 export function checkDockerfile(text: string): readonly FolderProblem[] {
-  // The size is limited because the whole Dockerfile is shown before an approval.
+  // The size is limited because the user reads the whole Dockerfile before approving the recipe.
   if (Buffer.byteLength(text) > maxRecipeFileBytes)
     return [
       createFileProblem(
@@ -54,11 +57,12 @@ export function checkDockerfile(text: string): readonly FolderProblem[] {
   const lastUser = lastStage.findLast(({ word }) => word === 'USER');
   // Pairs of a line number and the refusal of that line, if any.
   const refusals: (readonly [number, Refusal | null])[] = [
-    ...lines.map((line, index) => [index + 1, refuseComment(line)] as const),
-    ...instructions.map((one) => [one.line, refuseAnywhere(one)] as const),
-    ...lastStage.map((one) => [one.line, refuseInLastStage(one)] as const),
+    ...lines.map((line, index) => [index + 1, findLineRefusal(line)] as const),
+    ...instructions.map((instruction) => [instruction.line, findAnyStageRefusal(instruction)] as const),
+    ...lastStage.map((instruction) => [instruction.line, findLastStageRefusal(instruction)] as const),
   ];
-  if (lastFrom === undefined || lines[lastFrom.line - 1]?.match(fromParent) === null)
+  const lacksParentImage = lastFrom === undefined || lines[lastFrom.line - 1]?.match(fromParentPattern) === null;
+  if (lacksParentImage)
     refusals.push([
       lastFrom?.line ?? 1,
       [`The image must be based on ${parentName}.`, `Write \`FROM ${parentName}\`.`],
@@ -76,39 +80,39 @@ export function checkDockerfile(text: string): readonly FolderProblem[] {
 
 /** Splits a Dockerfile into instructions as builders do: comments and empty lines do not end a continued line. */
 function parseInstructions(lines: readonly string[]): readonly Instruction[] {
-  const joined: { text: string; line: number }[] = [];
+  const joinedLines: { text: string; line: number }[] = [];
   let openInstruction: { text: string; line: number } | undefined;
   for (const [index, text] of lines.entries()) {
     const isCommentOrEmpty = /^\s*(#|$)/.test(text);
     if (isCommentOrEmpty) continue;
     if (openInstruction === undefined) {
       openInstruction = { text: '', line: index + 1 };
-      joined.push(openInstruction);
+      joinedLines.push(openInstruction);
     }
     const endsInBackslash = /\\[ \t]*$/.test(text);
     openInstruction.text += endsInBackslash ? text.trimEnd().slice(0, -1) : text;
     if (!endsInBackslash) openInstruction = undefined;
   }
-  return joined.map(({ text, line }) => {
-    const [, word = '', rest = ''] = /^(\S*)\s*(.*)$/s.exec(text.trim()) ?? [];
-    return { word: word.toUpperCase(), rest, line };
+  return joinedLines.map(({ text, line }) => {
+    const [, firstWord = '', remainder = ''] = /^(\S*)\s*(.*)$/s.exec(text.trim()) ?? [];
+    return { word: firstWord.toUpperCase(), rest: remainder, line };
   });
 }
 
-/** Refuses a line with a comment that changes how the file is built, or with a control character. */
-function refuseComment(line: string): Refusal | null {
+/** Checks a line for a comment that changes how the file is built, and for a control character. */
+function findLineRefusal(line: string): Refusal | null {
   // In Quorate's own Dockerfiles, a line `# with ../PATH` adds files from another folder to the build.
   if (/^# with \.\./.test(line)) return ['A recipe cannot use files outside its folder.', 'Copy them into it.'];
   if (/^\s*#\s*escape\s*=/i.test(line)) return ['Lines can only be continued with `\\`.', 'Remove this line.'];
-  // Builders treat these characters as spaces or line ends, but the review would not show them as such.
+  // Builders treat these characters as spaces or line ends, but the user who reviews the recipe would not see that.
   return /[\v\f\u0085\u2028\u2029]/.test(line) ? ['This line has a control character.', 'Remove it.'] : null;
 }
 
 /**
- * Refuses the instructions that no stage may have. The builders of Docker and Podman handle them differently, and with
- * Podman's they could reach the host.
+ * Checks for instructions that no stage may have. Docker and Podman build them differently, and on Podman they could
+ * reach the host.
  */
-function refuseAnywhere({ word, rest }: Instruction): Refusal | null {
+function findAnyStageRefusal({ word, rest }: Instruction): Refusal | null {
   if (word === 'ONBUILD') return ['ONBUILD is not supported.', 'Write the instruction in the stage that needs it.'];
   if (word === 'RUN' && rest.startsWith('--'))
     return ['The classic builder has no options for RUN.', 'Remove the option, and COPY the files that it needs.'];
@@ -118,20 +122,21 @@ function refuseAnywhere({ word, rest }: Instruction): Refusal | null {
   return null;
 }
 
-/** Refuses the instructions that the last stage, which becomes the node image, must not have. */
-function refuseInLastStage({ word, rest }: Instruction): Refusal | null {
+/** Checks for instructions that the last stage, which becomes the node image, must not have. */
+function findLastStageRefusal({ word, rest }: Instruction): Refusal | null {
   if (word === 'VOLUME') return ['Snapshots would miss the data in a VOLUME.', 'Remove this line.'];
   if (word === 'CMD' || word === 'ENTRYPOINT')
     return [`${word} would replace the supervisor of the node.`, 'List the program under `services` in recipe.yaml.'];
   if (word !== 'LABEL') return null;
   // Remove the values, so that `a="x y" "b"=z` becomes `a= "b"=`. The pattern matches an escape, a double-quoted text,
-  // a single-quoted text, or `=` with its whole value. Only the last kind is shortened. The first three are matched so
-  // that an `=` inside a quoted key is not taken for the start of a value.
-  const keys = rest.replaceAll(/\\.|"(?:\\.|[^"\\])*"|'[^']*'|=(?:\\.|"(?:\\.|[^"\\])*"|'[^']*'|[^\s"'\\])*/g, (part) =>
-    part.startsWith('=') ? '=' : part,
+  // a single-quoted text, or `=` with its whole value. The first three stay as they are: matching them only skips any
+  // `=` inside a quoted key.
+  const labelKeys = rest.replaceAll(
+    /\\.|"(?:\\.|[^"\\])*"|'[^']*'|=(?:\\.|"(?:\\.|[^"\\])*"|'[^']*'|[^\s"'\\])*/g,
+    (part) => (part.startsWith('=') ? '=' : part),
   );
-  if (keys.includes('$')) return ['The name of a label cannot have a variable.', 'Write it out.'];
-  return /io\.quorate\./i.test(keys.replaceAll(/["'\\]/g, ''))
+  if (labelKeys.includes('$')) return ['The name of a label cannot have a variable.', 'Write it out.'];
+  return /io\.quorate\./i.test(labelKeys.replaceAll(/["'\\]/g, ''))
     ? ['The labels `io.quorate.*` say which lab a node belongs to, so an image cannot have them.', 'Remove the label.']
     : null;
 }

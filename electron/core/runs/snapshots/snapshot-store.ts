@@ -26,18 +26,19 @@ export async function listLabSnapshots(
 }
 
 /**
- * Converts a snapshot in the engine to the form that users see. If its record is unreadable, the record's fields are
- * empty.
+ * Converts a snapshot in the engine to the form that users see. The snapshot's record describes the lab at the time. If
+ * the record is unreadable, the fields that come from it are empty.
  */
 function toSnapshot(found: FoundSnapshot, recipes: Catalogue): Snapshot {
   const record = parseSnapshotRecord(found.record);
   const recipe = record?.request.recipe ?? '';
+  const labRecipe = record === null ? null : findLabRecipe(recipes, record.request, record);
   return {
     lab: found.lab,
     name: found.name,
     takenAt: record?.takenAt ?? 0,
     recipe,
-    recipeTitle: (record && findLabRecipe(recipes, record.request, record))?.info.title ?? recipe,
+    recipeTitle: labRecipe?.info.title ?? recipe,
     nodes: (record?.nodes ?? []).map(({ spec, state, cut }) => ({ name: spec.node, state, cut: cut.length > 0 })),
     bytes: sumDiskBytes(found.saved.map(({ bytes, unmeasured }) => ({ bytes: unmeasured ? null : bytes }))),
     complete: isSnapshotComplete(found),
@@ -62,10 +63,10 @@ export async function findSnapshot(engine: SnapshotEngine, lab: string, name: st
   if (found !== undefined) return found;
   const names = snapshots.map((snapshot) => snapshot.name);
   const suggestion = didYouMean(name, names);
-  const known = names.length === 0 ? `${lab} has no snapshots.` : `Its snapshots are ${names.join(', ')}.`;
+  const existingNamesHint = names.length === 0 ? `${lab} has no snapshots.` : `Its snapshots are ${names.join(', ')}.`;
   throw new LabError('input/unknown', `${lab} has no snapshot named ${name}.`, {
     field: 'name',
-    fix: suggestion === null ? known : `Did you mean ${suggestion}?`,
+    fix: suggestion === null ? existingNamesHint : `Did you mean ${suggestion}?`,
   });
 }
 
@@ -73,28 +74,28 @@ export async function findSnapshot(engine: SnapshotEngine, lab: string, name: st
  * Chooses the name of a new snapshot: the requested one after validating it, otherwise the next free one.
  * @throws LabError 'input/invalid' | 'input/taken'
  */
-export async function chooseSnapshotName(engine: SnapshotEngine, lab: string, requested?: string): Promise<string> {
-  const taken = (await engine.snapshots.list(lab)).map(({ name }) => name);
-  if (requested === undefined) return findFreeName('snapshot', taken);
-  const why = describeInvalidName(requested);
-  if (why !== null) {
-    const suggestion = suggestName(requested);
-    throw new LabError('input/invalid', `"${requested}" cannot be the name of a snapshot: ${why}.`, {
+export async function chooseSnapshotName(engine: SnapshotEngine, lab: string, requestedName?: string): Promise<string> {
+  const existingNames = (await engine.snapshots.list(lab)).map(({ name }) => name);
+  if (requestedName === undefined) return findFreeName('snapshot', existingNames);
+  const invalidNameReason = describeInvalidName(requestedName);
+  if (invalidNameReason !== null) {
+    const suggestion = suggestName(requestedName);
+    throw new LabError('input/invalid', `"${requestedName}" cannot be the name of a snapshot: ${invalidNameReason}.`, {
       field: 'name',
       ...(suggestion === null ? {} : suggestValue(suggestion)),
     });
   }
-  if (taken.includes(requested))
-    throw new LabError('input/taken', `${lab} already has a snapshot named ${requested}.`, {
+  if (existingNames.includes(requestedName))
+    throw new LabError('input/taken', `${lab} already has a snapshot named ${requestedName}.`, {
       field: 'name',
-      fix: `Choose another name, or remove it first: \`quorate snapshot remove ${lab} ${requested}\``,
+      fix: `Choose another name, or remove it first: \`quorate snapshot remove ${lab} ${requestedName}\``,
     });
-  return requested;
+  return requestedName;
 }
 
 /**
- * Clears the marker of an interrupted restore. Call it when the user changes the lab, or a later `quorate finish` would
- * repeat the restore and discard that change.
+ * Clears the marker of an interrupted restore. Call it when the user changes the lab. Otherwise, a later
+ * `quorate finish` would repeat the restore and discard that change.
  */
 export async function clearRestoreMarker(engine: Pick<Engine, 'snapshots'>, lab: string): Promise<void> {
   for (const snapshot of await engine.snapshots.list(lab))
@@ -110,14 +111,15 @@ export async function cleanUpInterruptedSnapshots(
   lab: string,
 ): Promise<void> {
   for (const snapshot of await engine.snapshots.list(lab)) {
-    // `underWay` names the operation that has begun on the snapshot, and has not finished.
     if (snapshot.underWay === 'take') {
-      const saved = parseSnapshotRecord(snapshot.record)?.nodes ?? [];
-      const wereRunning = saved.filter(({ state }) => state === 'running').map(({ spec }) => spec.node);
-      const paused = (await engine.list(lab)).nodes.filter(
-        ({ node, state }) => state === 'paused' && wereRunning.includes(node),
+      const recordedNodes = parseSnapshotRecord(snapshot.record)?.nodes ?? [];
+      const formerlyRunningNodes = recordedNodes
+        .filter(({ state }) => state === 'running')
+        .map(({ spec }) => spec.node);
+      const nodesToResume = (await engine.list(lab)).nodes.filter(
+        ({ node, state }) => state === 'paused' && formerlyRunningNodes.includes(node),
       );
-      await waitForAll(paused.map(({ id }) => engine.nodes.unpause(id)));
+      await waitForAll(nodesToResume.map(({ id }) => engine.nodes.unpause(id)));
       await engine.snapshots.markOperation(snapshot, null);
     }
     if (!isSnapshotComplete(snapshot)) await engine.snapshots.remove(snapshot);

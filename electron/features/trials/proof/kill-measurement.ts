@@ -45,15 +45,15 @@ type TaskProgress = Pick<StepTaskContext, 'signal' | 'note'>;
  * these methods in order:
  * 1. {@link prepare} finds a node that can write, and writes the rows that must survive.
  * 2. {@link injectKill} kills the node.
- * 3. {@link watch} waits for writes to work, counts lost rows, and judges the prediction.
+ * 3. {@link measureOutcome} waits for writes to work, counts lost rows, and judges the prediction.
  */
 export class KillMeasurement {
   #writer: SeriesWriter | undefined;
-  readonly #unwatch: () => void;
+  readonly #unsubscribe: () => void;
   #viewBeforeKill: LabView;
   #latestView: LabView;
   /** The writes that were acknowledged by this time must survive the kill. */
-  #writtenAt: Millis = 0;
+  #mustSurviveCutoffAt: Millis = 0;
   #killedAt: Millis | null = null;
   #persistentChange: string | null = null;
   #result: TrialResult | null = null;
@@ -63,17 +63,17 @@ export class KillMeasurement {
     private readonly deps: Pick<RunsDeps, 'labs'>,
     private readonly lab: TrialLab,
     readonly node: string,
-    private readonly writing: ClientsWithRows,
+    private readonly clientsWithRows: ClientsWithRows,
   ) {
     this.#viewBeforeKill = this.#latestView = lab.view;
     const onView = (view: LabView) => {
       this.#latestView = view;
       if (this.isKilled) this.#persistentChange ??= describePersistentChange(this.#viewBeforeKill, view);
     };
-    this.#unwatch = subscribeToLabViews(deps, lab.request.name, onView, () => undefined);
+    this.#unsubscribe = subscribeToLabViews(deps, lab.request.name, onView, () => undefined);
   }
 
-  /** The result. Null until the measurement has ended, and if it could not be made. */
+  /** The result. It is null until the measurement has ended, and stays null if nothing could be measured. */
   get result(): TrialResult | null {
     return this.#result;
   }
@@ -99,15 +99,15 @@ export class KillMeasurement {
 
   /**
    * Tries up to `maxWriterNodes` nodes until one can write. That writer writes the rows that must survive the kill,
-   * pauses until the headline is stable, and then resumes. The prediction is later taken from that stable headline. If
-   * no node can write even before the kill, that failure may become the result.
+   * pauses until the headline is stable, and then resumes. If no node can write, there is no kill, and that failure
+   * becomes the result if it says something about the headline.
    * @returns whether the node can be killed
    * @throws LabError 'cancelled'
    */
   async prepare(task: TaskProgress): Promise<boolean> {
-    const { writing } = this;
+    const { clientsWithRows } = this;
     const { view, canary, request } = this.lab;
-    // `null`: the prediction for the lab as it is, with no node killed.
+    // The prediction for the lab as it is, with no node killed.
     const prediction = predictWrites(view, null);
     const isPromised = prediction.predicted;
     const timeoutMs = isPromised ? durationsMs.promised : durationsMs.unpromised;
@@ -115,30 +115,29 @@ export class KillMeasurement {
     const failedAttempts: { readonly writer: SeriesWriter; readonly why: string }[] = [];
     for (const writerNode of rankWriterNodes(view, canary.database, [this.node]).slice(0, maxWriterNodes)) {
       task.note(`from ${writerNode}`);
-      const writer = openWriter(writing, writerNode);
+      const writer = openWriter(clientsWithRows, writerNode);
       this.#writer = writer;
-      let why = await awaitFirstWrite(writing, writer, task, timeoutMs);
+      let failure = await awaitFirstWrite(clientsWithRows, writer, task, timeoutMs);
       writer.stop();
-      if (why === null) {
-        this.#writtenAt = Date.now();
+      if (failure === null) {
+        this.#mustSurviveCutoffAt = Date.now();
         this.#viewBeforeKill = await waitForStableHeadline(this.deps, request.name, {
           signal: task.signal,
           steady: durationsMs.steady,
         });
-        why = await awaitFirstWrite(writing, writer, task, timeoutMs);
-        if (why === null) return true;
+        failure = await awaitFirstWrite(clientsWithRows, writer, task, timeoutMs);
+        if (failure === null) return true;
         writer.stop();
       }
-      failedAttempts.push({ writer, why });
+      failedAttempts.push({ writer, why: failure });
     }
-    // No node could write, so one failed attempt becomes the result. If the headline promises writes, only a follower's
-    // failure refutes the promise. Clients on other nodes can fail for reasons of their own: a client can depend on the
-    // server of its node, and a leader need not accept clients from its own address.
+    // No node could write. The best evidence is a follower's failure, and only that refutes a promise of writes.
+    // Clients on other nodes can fail for reasons of their own: a client can depend on the server of its node, and a
+    // leader need not accept clients from its own address.
     const replicas = findWrittenDatabase(this.lab, view)?.replicas ?? [];
     const followers = replicas.filter(({ answers, leads }) => answers && leads !== true).map(({ node }) => node);
-    const decisiveAttempt =
-      failedAttempts.find(({ writer }) => followers.includes(writer.node)) ??
-      (isPromised ? undefined : failedAttempts[0]);
+    const followerAttempt = failedAttempts.find(({ writer }) => followers.includes(writer.node));
+    const decisiveAttempt = isPromised ? followerAttempt : (followerAttempt ?? failedAttempts[0]);
     if (decisiveAttempt === undefined) return false;
     this.#result = {
       node: this.node,
@@ -165,24 +164,27 @@ export class KillMeasurement {
    * @throws LabError 'cancelled'
    */
   async watch(task: TaskProgress, recoverySeconds: number): Promise<TrialResult> {
-    const { writer, writing } = this;
-    const { clients } = writing;
+    const { writer, clientsWithRows } = this;
+    const { clients } = clientsWithRows;
     const killedAt = this.#killedAt;
     if (writer === undefined || killedAt === null) throw new LabError('internal', `${this.node} was not killed.`);
     const prediction = predictWrites(this.#viewBeforeKill, this.node);
-    const { predicted } = prediction;
-    const { hold: holdMs, failover: failoverMs } = getObservationTimes(this.#viewBeforeKill);
-    const waitForWritesMs = predicted ? recoverySeconds * 1000 : Math.min(failoverMs, recoverySeconds * 1000);
-    const timeoutMs = clients.scaleTimeout(Math.max(holdMs, waitForWritesMs));
-    // 1. Wait until writes work, the hold time (during which a successful write proves nothing) has passed, and no
-    //    other outage remains.
+    const isPromised = prediction.predicted;
+    const { hold: minObservationMs, failover: unpromisedWritesTimeoutMs } = getObservationTimes(this.#viewBeforeKill);
+    const waitForWritesMs = isPromised
+      ? recoverySeconds * 1000
+      : Math.min(unpromisedWritesTimeoutMs, recoverySeconds * 1000);
+    const timeoutMs = clients.scaleTimeout(Math.max(minObservationMs, waitForWritesMs));
+    // 1. Wait until writes work, the minimum observation time has passed, and no other outage remains.
     let lastWorkedAt = 0;
     const isRecovered = () => {
       const now = Date.now();
-      const areWorking = areWritesWorking(writer.history, killedAt, now);
-      if (areWorking) lastWorkedAt = now;
-      task.note(`${areWorking ? 'writes work' : 'waiting for writes'}, ${Math.floor((now - killedAt) / 1000)} s`);
-      return areWorking && now - killedAt >= clients.scaleTimeout(holdMs) && this.#describeOtherOutage() === null;
+      const doWritesWork = areWritesWorking(writer.history, killedAt, now);
+      if (doWritesWork) lastWorkedAt = now;
+      task.note(`${doWritesWork ? 'writes work' : 'waiting for writes'}, ${Math.floor((now - killedAt) / 1000)} s`);
+      return (
+        doWritesWork && now - killedAt >= clients.scaleTimeout(minObservationMs) && this.#describeOtherOutage() === null
+      );
     };
     const hasRecovered = await clients.changes.waitAtMost(task, timeoutMs, isRecovered);
     const downtimeSeconds = measureDowntimeSeconds(writer.history, killedAt, Date.now());
@@ -190,37 +192,41 @@ export class KillMeasurement {
     const workedUntilEnd = Date.now() - lastWorkedAt < steadyWritesMs;
     writer.stop();
     // 2. If writes worked at the end, confirm them from a follower, and count the lost rows.
-    const firstWriteTimeoutMs = predicted ? durationsMs.promised : durationsMs.unpromised;
+    const firstWriteTimeoutMs = isPromised ? durationsMs.promised : durationsMs.unpromised;
     const failure = workedUntilEnd
       ? await this.#confirmWritesFromFollower(writer, task, firstWriteTimeoutMs)
       : describeWriteFailure(writer);
     const readBack =
-      failure === null ? await countLostWritesUntil(writing, writer, this.#writtenAt, task) : { why: failure };
+      failure === null
+        ? await countLostWritesUntil(clientsWithRows, writer, this.#mustSurviveCutoffAt, task)
+        : { why: failure };
     // 3. Compare the outcome with the prediction.
     const [happened, why] = classifyOutcome(readBack, outage);
     if (happened === 'lost-writes') this.#persistentChange ??= 'acknowledged writes were lost';
+    const canOnlyLeaderWrite = workedUntilEnd && failure !== null;
     this.#result = {
       node: this.node,
       ...prediction,
       happened,
       judgement: judgePrediction(prediction, happened),
       // If only the leader's own client can write, all other clients have been without writes since the kill.
-      secondsWithoutWrites: workedUntilEnd && failure !== null ? secondsSince(killedAt) : downtimeSeconds,
+      secondsWithoutWrites: canOnlyLeaderWrite ? secondsSince(killedAt) : downtimeSeconds,
       from: writer.node,
       why,
     };
     return this.#result;
   }
 
-  /** Stops watching the lab. */
+  /** Unsubscribes from the lab's views. */
   close(): void {
-    this.#unwatch();
+    this.#unsubscribe();
   }
 
   /**
-   * If the client's own node has become the leader, its writes do not use the network, so this confirms them with a
-   * client on a follower.
-   * @returns why no follower can write; null if one can, if there is none, or if no confirmation is needed
+   * If the writer's own node has become the leader, its writes do not use the network. This then confirms them with a
+   * writer on a follower.
+   * @returns why no follower can write. Null if a follower can write, if there are no followers, or if no confirmation
+   *   is needed
    */
   async #confirmWritesFromFollower(
     { node }: SeriesWriter,
@@ -231,26 +237,26 @@ export class KillMeasurement {
     const writtenDatabase = findWrittenDatabase(this.lab, this.#latestView);
     // If every server accepts writes, a client needs no route to the leader.
     if (writtenDatabase === undefined || writtenDatabase.traits.forwardsWrites === true) return null;
-    const { leader, voting } = getQuorum(writtenDatabase);
+    const { leader, voting: workingVoters } = getQuorum(writtenDatabase);
     if (leader !== node) return null;
-    const followers = rankWriterNodes(this.#latestView, database, [this.node, node]).filter((one) =>
-      voting.includes(one),
+    const followers = rankWriterNodes(this.#latestView, database, [this.node, node]).filter((candidate) =>
+      workingVoters.includes(candidate),
     );
     let failure: string | null = null;
     for (const writerNode of followers.slice(0, maxWriterNodes)) {
-      const followerWriter = openWriter(this.writing, writerNode);
-      const why = await awaitFirstWrite(this.writing, followerWriter, task, timeoutMs);
+      const followerWriter = openWriter(this.clientsWithRows, writerNode);
+      const writeFailure = await awaitFirstWrite(this.clientsWithRows, followerWriter, task, timeoutMs);
       followerWriter.stop();
-      if (why === null) return null;
-      failure ??= `Only a client on ${node} itself can write. From ${writerNode}: ${why}`;
+      if (writeFailure === null) return null;
+      failure ??= `Only a client on ${node} itself can write. From ${writerNode}: ${writeFailure}`;
     }
     return failure;
   }
 
   /**
-   * Returns the headline's text if it is red although the written database has its quorum, which means an outage that
-   * the test client would not notice. Otherwise returns null. An outage of the written database is ignored, because the
-   * client's own result is the better evidence.
+   * Describes an outage that the writer would not notice: the headline is red although the written database has its
+   * quorum. Returns null if there is none. For an outage of the written database, the writer's own result is the better
+   * evidence.
    */
   #describeOtherOutage(): string | null {
     const { ground, text, detail } = getIdleHeadline(this.#latestView);
@@ -266,7 +272,8 @@ const secondsSince = (since: Millis) => Math.round((Date.now() - since) / 100) /
 
 /**
  * Returns what happened after the kill, and an explanation.
- * @param readBack the number of `lost` writes, or `why` if no write works or the rows could not be read
+ * @param readBack the number of lost writes, or why they could not be counted: no write works, or the rows could not be
+ *   read
  */
 function classifyOutcome(
   readBack: Awaited<ReturnType<typeof countLostWritesUntil>>,
@@ -283,13 +290,12 @@ function classifyOutcome(
 }
 
 /**
- * Returns two durations after a kill, in milliseconds.
- * `hold`: for this long a successful write proves nothing, because a failover manager takes seconds to notice a loss
- * and may only then stop the database.
- * `failover`: how long to wait for writes that were not predicted.
+ * Returns how long to observe the lab after a kill. There is a minimum because an early successful write proves
+ * nothing: a failover manager takes seconds to notice a loss, and may only then stop the database. The timeout applies
+ * if the headline has not promised that writes work.
  */
 function getObservationTimes({ databases }: LabView): { readonly hold: number; readonly failover: number } {
-  const hasFailoverManager = databases.some(({ promotedBy }) => promotedBy !== undefined);
+  const hasFailoverManager = databases.some(({ promotedBy: failoverManager }) => failoverManager !== undefined);
   if (hasFailoverManager) return { hold: 15_000, failover: 40_000 };
   if (!databases.some(hasVotes)) return { hold: 4000, failover: 6000 };
   // Allow three election timeouts, or 20 s if a database's timeout is unknown.

@@ -11,17 +11,17 @@ import type { CanaryClient } from './canary-client.ts';
 const changeWriteIntervalMs = 200;
 
 /**
- * Writes from the other nodes while `node` is changed. The change begins after the first acknowledged write.
+ * Makes a change to `changedNode` while the other nodes write. The change begins after the first acknowledged write.
  * @returns the numbers of the acknowledged writes
  * @throws the error of the change, or LabError 'cancelled' | 'engine/*'; 'command/failed' if no write is acknowledged,
  *   since the test would prove nothing
  */
 export async function writeDuringChange(
   client: CanaryClient,
-  node: string,
+  changedNode: string,
   change: () => Promise<void>,
 ): Promise<readonly number[]> {
-  const writes = new ConcurrentWrites(client, node);
+  const writes = new ConcurrentWrites(client, changedNode);
   let hasChangeEnded = false;
   const writeLoop = client.lab.waitUntil(Number.POSITIVE_INFINITY, () => {
     writes.sendIfDue(changeWriteIntervalMs);
@@ -39,19 +39,21 @@ export async function writeDuringChange(
     hasChangeEnded = true;
   });
   await waitForAll([changing, writeLoop.then(() => {})]).finally(() => writes.stop());
-  return writes.history.listAcknowledged().map(({ n }) => n);
+  return writes.history.listAcknowledged().map(({ n: writeNumber }) => writeNumber);
 }
 
 /**
  * Returns the nodes to write from, which are normally all members. If the view says that clients cannot reach the
- * leader, the leader's node is left out. A client on that node does not use the network, so its success would refute
- * nothing.
+ * leader, the leader's node is left out. A write from there does not use the network, so it could succeed although the
+ * view is right.
  */
 function listWritingNodes({ lab: { members }, roles }: CanaryClient): readonly string[] {
-  const { refusesClients, reachedBy } = roles.database.replicas.find(({ node }) => node === roles.leader) ?? {};
+  const leaderReplica = roles.database.replicas.find(({ node }) => node === roles.leader);
   const nonLeaders = members.filter((node) => node !== roles.leader);
-  const isLeaderUnreachable =
-    refusesClients !== undefined || nonLeaders.every((node) => reachedBy?.includes(node) === false);
+  const leaderRefusesClients = leaderReplica?.refusesClients !== undefined;
+  // `reachedBy` lists the nodes whose clients reach the replica. It is only set if a link is cut.
+  const isCutFromLeader = (node: string) => leaderReplica?.reachedBy?.includes(node) === false;
+  const isLeaderUnreachable = leaderRefusesClients || nonLeaders.every(isCutFromLeader);
   return isLeaderUnreachable && nonLeaders.length > 0 ? nonLeaders : members;
 }
 
@@ -61,8 +63,8 @@ function listWritingNodes({ lab: { members }, roles }: CanaryClient): readonly s
  */
 export class ConcurrentWrites {
   readonly history = new WriteHistory();
-  readonly #pending = new Set<Promise<void>>();
-  readonly #stop = new AbortController();
+  readonly #pendingWrites = new Set<Promise<void>>();
+  readonly #abortController = new AbortController();
   readonly #errors: unknown[] = [];
 
   /** @param excludedNode a node on which no write runs */
@@ -71,27 +73,27 @@ export class ConcurrentWrites {
     private readonly excludedNode?: string,
   ) {
     // Each pending write listens to this signal, and Node warns about more than ten listeners.
-    setMaxListeners(Infinity, this.#stop.signal);
+    setMaxListeners(Infinity, this.#abortController.signal);
   }
 
   /**
    * Starts the next write if it is due. Call it repeatedly.
-   * @throws the error of an earlier write that says nothing about the lab, e.g. an engine failure
+   * @throws the error of an earlier write that could not be attempted, e.g. because the engine failed
    */
   sendIfDue(baseIntervalMs: number): void {
     const intervalMs = baseIntervalMs * this.client.slowdown;
     if (this.#errors.length > 0) throw this.#errors[0];
-    const usable = listWritingNodes(this.client).filter((node) => node !== this.excludedNode);
+    const writingNodes = listWritingNodes(this.client).filter((node) => node !== this.excludedNode);
     const { history } = this;
-    const node = usable[history.writes.length % usable.length];
+    const node = writingNodes[history.writes.length % writingNodes.length];
     // The history needs the interval to tell a pause from the normal gap between two writes.
     history.pace = intervalMs;
     const lastSentAt = history.writes.at(-1)?.sentAt ?? 0;
     if (node === undefined || Date.now() - lastSentAt < intervalMs) return;
-    const n = this.client.nextWriteNumber();
-    const recordResult = history.send(n, Date.now());
-    const writing: Promise<void> = this.client
-      .run('write', node, { n }, this.#stop.signal)
+    const writeNumber = this.client.nextWriteNumber();
+    const recordResult = history.send(writeNumber, Date.now());
+    const pendingWrite: Promise<void> = this.client
+      .run('write', node, { n: writeNumber }, this.#abortController.signal)
       .then(
         ({ exitCode, timedOut }) => {
           const failureResult = timedOut ? 'unknown' : 'refused';
@@ -99,13 +101,13 @@ export class ConcurrentWrites {
         },
         (error: unknown) => void this.#errors.push(error),
       )
-      .finally(() => this.#pending.delete(writing));
-    this.#pending.add(writing);
+      .finally(() => this.#pendingWrites.delete(pendingWrite));
+    this.#pendingWrites.add(pendingWrite);
   }
 
   /** Cancels the pending writes, and waits for them to end. */
   async stop(): Promise<void> {
-    this.#stop.abort();
-    await Promise.all(this.#pending);
+    this.#abortController.abort();
+    await Promise.all(this.#pendingWrites);
   }
 }

@@ -11,13 +11,13 @@ export interface LabShape {
 /** Returns the shape of a recipe's default test lab, optionally with another node count and other settings. */
 export function getLabShape(
   recipe: RecipeUnderTest,
-  nodes: number | null = null,
+  nodeCount: number | null = null,
   overrides: LabShape['settings'] = {},
 ): LabShape {
-  const merged = { ...recipe.usualSettings, ...overrides };
-  const changed = recipe.settings.flatMap(({ key, default: defaultValue }) => {
-    const value = Object.hasOwn(merged, key) ? merged[key] : undefined;
+  const requestedSettings = { ...recipe.usualSettings, ...overrides };
+  const nonDefaultEntries = recipe.settings.flatMap(({ key, default: defaultValue }) => {
+    const value = Object.hasOwn(requestedSettings, key) ? requestedSettings[key] : undefined;
     return value === undefined || value === defaultValue ? [] : [[key, value] as const];
   });
-  return { nodes: nodes ?? recipe.nodes.default, settings: Object.fromEntries(changed) };
+  return { nodes: nodeCount ?? recipe.nodes.default, settings: Object.fromEntries(nonDefaultEntries) };
 }

@@ -54,7 +54,7 @@ export const addStandbyAction = nodeAction({
       );
     const isFirstStandby = database.replicas.filter(({ kind }) => kind !== 'none').length === 1;
     return [
-      isFirstStandby ? prepareStep(primary) : capturePasswordsStep(primary),
+      isFirstStandby ? preparePrimaryStep(primary) : capturePasswordsStep(primary),
       createStandbysStep(actionRequest, primary, [node], { user: openatticDatabaseName }),
       {
         kind: 'wait',
@@ -73,7 +73,7 @@ export const addStandbyAction = nodeAction({
  * Returns the step that prepares the primary for its first standby: passwords, the replication role, access rules and
  * WAL retention.
  */
-const prepareStep = (primary: string): Step =>
+const preparePrimaryStep = (primary: string): Step =>
   commandsStep('prepare', `Prepare ${primary} for standbys`, [
     [
       ...ensurePasswordFiles(primary, openatticDatabaseName),
@@ -85,21 +85,25 @@ const prepareStep = (primary: string): Step =>
     ],
   ]);
 
-const pointingHelp = 'Then every host is configured to use the new primary.';
+const hostReconfigurationHelp = 'Then every host is configured to use the new primary.';
 
 /**
- * The PostgreSQL recipe's `promote` action, extended to point every host to the new primary afterwards. To point a host
- * is to write the primary's name into its `database.ini`.
+ * The PostgreSQL recipe's `promote` action, which then also points every openATTIC host to the new primary, by writing
+ * the primary's name into the host's `database.ini`.
  */
 export const promoteAndPointAction: RecipeAction = {
   info: {
     ...promoteAction.info,
-    help: `${promoteAction.info.help} ${pointingHelp}`,
-    promotes: { ends: promoteAction.info.promotes?.ends ?? [], also: pointingHelp },
+    help: `${promoteAction.info.help} ${hostReconfigurationHelp}`,
+    promotes: {
+      // The states of an old primary in which the promotion stops it from being one.
+      ends: promoteAction.info.promotes?.ends ?? [],
+      also: hostReconfigurationHelp,
+    },
   },
   plan: (actionRequest) => [
     ...promoteAction.plan(actionRequest),
-    ...pointSteps(actionRequest, actionRequest.node ?? ''),
+    ...pointRunningHostsSteps(actionRequest, actionRequest.node ?? ''),
   ],
 };
 
@@ -111,7 +115,9 @@ export const rejoinAndPointAction: RecipeAction = {
   ...rejoinAction,
   plan: (actionRequest) => {
     const steps = rejoinAction.plan(actionRequest);
-    const host = listRegisteredHosts(actionRequest.view).find((registered) => registered === actionRequest.node);
+    const host = listRegisteredHosts(actionRequest.view).find(
+      (registeredHost) => registeredHost === actionRequest.node,
+    );
     if (host === undefined) return steps;
     const primary = requirePrimaryToFollow(requirePostgresDatabase(actionRequest), host);
     return [...steps, pointHostsStep([host], primary)];
@@ -131,18 +137,19 @@ export const usePrimaryAction: RecipeAction = {
     on: 'lab',
     parameters: [],
   },
-  plan: (actionRequest) => pointSteps(actionRequest, requirePrimaryNode(requirePostgresDatabase(actionRequest))),
+  plan: (actionRequest) =>
+    pointRunningHostsSteps(actionRequest, requirePrimaryNode(requirePostgresDatabase(actionRequest))),
 };
 
 /**
- * Points the running hosts to `primary`, except those on the other side of a partition. It then waits until they use
- * the primary, but not for a host whose own link to the primary is cut.
+ * Points the running hosts on the primary's side of any partition to `primary`, and waits until they use it. A host on
+ * that side can still have its direct link to the primary cut. It is pointed too, but not waited for.
  */
-function pointSteps(actionRequest: ActionRequest, primary: string): readonly Step[] {
-  const running = actionRequest.found.nodes.filter(({ state }) => state === 'running').map(({ node }) => node);
-  const partitioned = listNodesBeyondCut(actionRequest.view, primary);
-  const hosts = running.filter(
-    (node) => listRegisteredHosts(actionRequest.view).includes(node) && !partitioned.includes(node),
+function pointRunningHostsSteps(actionRequest: ActionRequest, primary: string): readonly Step[] {
+  const runningNodes = actionRequest.found.nodes.filter(({ state }) => state === 'running').map(({ node }) => node);
+  const nodesBeyondPartition = listNodesBeyondCut(actionRequest.view, primary);
+  const hosts = runningNodes.filter(
+    (node) => listRegisteredHosts(actionRequest.view).includes(node) && !nodesBeyondPartition.includes(node),
   );
   const hostsReachingPrimary = hosts.filter((node) => canReach(actionRequest, node, primary));
   return [pointHostsStep(hosts, primary), { ...openatticHealthStep(hostsReachingPrimary), id: 'hosts' }];

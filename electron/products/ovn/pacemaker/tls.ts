@@ -7,10 +7,10 @@ import type { TlsFiles } from '../client/test-client.ts';
 import type { PacemakerSettings } from './settings.ts';
 
 /**
- * The symbolic links to each node's own key and certificate. They have the same names on all nodes, because the
- * Pacemaker resource has one set of parameters.
+ * The symbolic links to a node's own key and certificate. They have the same paths on all nodes, because the Pacemaker
+ * resource of the databases has one set of parameters for all.
  */
-const sharedLinks = { key: '/etc/ovn/ovndb-privkey.pem', certificate: '/etc/ovn/ovndb-cert.pem' };
+const symlinkPaths = { key: '/etc/ovn/ovndb-privkey.pem', certificate: '/etc/ovn/ovndb-cert.pem' };
 
 const usesTls = ({ nbProtocol, sbProtocol }: PacemakerSettings) => nbProtocol === 'ssl' || sbProtocol === 'ssl';
 
@@ -27,37 +27,43 @@ export const getPacemakerTlsFiles = (node: string): TlsFiles => ({
  */
 export function tlsOptions(node: string, settings: PacemakerSettings): readonly string[] {
   if (!usesTls(settings)) return [];
-  const { key, certificate, authority: ca } = getPacemakerTlsFiles(node);
-  return [`--private-key=${key}`, `--certificate=${certificate}`, `--ca-cert=${ca}`];
+  const { key, certificate, authority: caCertificate } = getPacemakerTlsFiles(node);
+  return [`--private-key=${key}`, `--certificate=${certificate}`, `--ca-cert=${caCertificate}`];
 }
 
-/** Returns the parameters of `ocf:ovn:ovndb-servers` (OVN 23.03) for a server with TLS. */
+/** Returns the TLS parameters of the Pacemaker resource (`ocf:ovn:ovndb-servers`, OVN 23.03) for one database. */
 export const agentCertificates = (database: 'nb' | 'sb'): readonly string[] => [
-  `ovn_${database}_db_privkey=${sharedLinks.key}`,
-  `ovn_${database}_db_cert=${sharedLinks.certificate}`,
+  `ovn_${database}_db_privkey=${symlinkPaths.key}`,
+  `ovn_${database}_db_cert=${symlinkPaths.certificate}`,
   `ovn_${database}_db_cacert=/etc/ovn/cacert.pem`,
 ];
 
 /**
  * Plans the certificates for these nodes, which are issued on node-1. Returns no steps if the lab uses plain TCP.
- * @param withAuthority whether to create the certificate authority on node-1 first
+ * @param createsAuthority whether to create the certificate authority on node-1 first
  */
 export function pacemakerTlsSteps(
   settings: PacemakerSettings,
   labNodes: readonly OvnNodeAddresses[],
-  withAuthority: boolean,
+  createsAuthority: boolean,
 ): readonly Step[] {
   if (!usesTls(settings) || labNodes.length === 0) return [];
-  const suffix = labNodes.length === 1 ? `:${labNodes[0]?.node}` : '';
-  const link = (node: string, target: string, name: string) => ({ node, words: ['ln', '-sfn', target, name] });
+  const stepIdSuffix = labNodes.length === 1 ? `:${labNodes[0]?.node}` : '';
+  const symlinkCommand = (node: string, target: string, name: string) => ({
+    node,
+    words: ['ln', '-sfn', target, name],
+  });
   return [
-    ...certificateSteps(labNodes, withAuthority),
+    ...certificateSteps(labNodes, createsAuthority),
     commandsStep(
-      `certificate-names${suffix}`,
+      `certificate-names${stepIdSuffix}`,
       'Link the certificates with the same names on every node',
       labNodes.map(({ node }) => {
         const { key, certificate } = getPacemakerTlsFiles(node);
-        return [link(node, key, sharedLinks.key), link(node, certificate, sharedLinks.certificate)];
+        return [
+          symlinkCommand(node, key, symlinkPaths.key),
+          symlinkCommand(node, certificate, symlinkPaths.certificate),
+        ];
       }),
       { timeout: 30_000 },
     ),
@@ -65,7 +71,7 @@ export function pacemakerTlsSteps(
 }
 
 /**
- * Checks that a node to remove does not hold the lab's certificate authority.
+ * Checks that a node that is about to be removed does not hold the lab's certificate authority.
  * @throws LabError 'input/invalid' if it does
  */
 export function assertNotCertificateAuthority(settings: PacemakerSettings, node: string): void {

@@ -16,8 +16,7 @@ export interface WorkloadRequest {
 
 /**
  * Resolves the user's request into a workload, choosing the name and address if they are left empty. If the name is
- * that of an existing port that is not bound to a node, the workload takes that port's addresses, and the port is
- * returned as `known`.
+ * that of an existing port that is not bound to a node, the workload takes that port's addresses.
  * @param isRetry whether this is a retry, so that the port may already be on this node
  * @throws LabError 'input/*'
  */
@@ -27,14 +26,15 @@ export function chooseWorkload(
   isRetry: boolean,
 ): Workload & { readonly onSwitch: string; readonly known: LogicalPortView | null } {
   const { node } = request;
-  const onSwitch = resolveSwitchName(logical, request.onSwitch);
-  const switchPorts = logical.ports.filter(({ parent }) => parent === onSwitch);
+  // The request can name the switch by its alias. Messages and new port names use the name as it was given.
+  const switchName = resolveSwitchName(logical, request.onSwitch);
+  const switchPorts = logical.ports.filter(({ parent }) => parent === switchName);
   const name =
     request.name === ''
       ? chooseFreeName(logical, request.onSwitch)
       : resolvePortName(logical, switchPorts, request.name);
   const existingPort = logical.ports.find((port) => port.name === name);
-  if (existingPort !== undefined) requireFreePort(logical, existingPort, { ...request, onSwitch }, isRetry);
+  if (existingPort !== undefined) requireFreePort(logical, existingPort, { ...request, onSwitch: switchName }, isRetry);
   // Workloads use IPv4, unless the existing port only has IPv6 addresses.
   const isOnlyIpv6 =
     existingPort !== undefined && listIpv4(existingPort).length === 0 && listIpv6(existingPort).length > 0;
@@ -61,12 +61,11 @@ export function chooseWorkload(
   const address = isOnlyIpv6
     ? withPrefixLength(existingAddress, routerAddresses, 64)
     : resolveAddress(request.address || existingAddress, routerAddresses, takenAddresses, request.onSwitch);
-  const gatewayCidr = routerAddresses.find((router) => isInSubnet(router, stripPrefixLength(address)));
+  const gatewayCidr = routerAddresses.find((routerAddress) => isInSubnet(routerAddress, stripPrefixLength(address)));
   const gateway = gatewayCidr === undefined ? null : stripPrefixLength(gatewayCidr);
-  const mac =
-    existingPort && listAddressTokens(existingPort).find((word) => /^([\da-f]{2}:){5}[\da-f]{2}$/i.test(word));
+  const existingMac = existingPort === undefined ? undefined : listAddressTokens(existingPort).find(isMacAddress);
   // A port with the address `unknown` needs no MAC address, because it receives the frames for all unknown ones.
-  if (existingPort !== undefined && mac === undefined && !existingPort.addresses.includes('unknown'))
+  if (existingPort !== undefined && existingMac === undefined && !existingPort.addresses.includes('unknown'))
     throw invalidSetting(
       'name',
       `${request.name} has no MAC address, so OVN would send it nothing.`,
@@ -75,14 +74,15 @@ export function chooseWorkload(
   return {
     name,
     node,
-    mac: mac ?? deriveMacAddress(stripPrefixLength(address)),
+    mac: existingMac ?? deriveMacAddress(stripPrefixLength(address)),
     address,
     gateway,
-    onSwitch,
+    onSwitch: switchName,
     known: existingPort ?? null,
   };
 }
 
+const isMacAddress = (token: string) => /^([\da-f]{2}:){5}[\da-f]{2}$/i.test(token);
 const isIpv4 = (address: string) => isIpAddress(stripPrefixLength(address)) && !isIpv6(address);
 /**
  * Lists the MAC and IP addresses of a port, and keywords such as `unknown`. `dynamic` holds those that OVN has
@@ -92,14 +92,15 @@ const listAddressTokens = ({ addresses, dynamic = '' }: LogicalPortView) =>
   [...addresses, dynamic].join(' ').split(/\s+/);
 const listIpv4 = (port: LogicalPortView) => listAddressTokens(port).filter(isIpv4);
 const listIpv6 = (port: LogicalPortView) =>
-  listAddressTokens(port).filter((word) => isIpAddress(stripPrefixLength(word)) && isIpv6(word));
+  listAddressTokens(port).filter((token) => isIpAddress(stripPrefixLength(token)) && isIpv6(token));
 
 /**
  * Adds a prefix length to an address that has none: that of the router address in whose subnet it lies, or else the
  * default.
  */
 function withPrefixLength(address: string, routerAddresses: readonly string[], defaultLength: number): string {
-  const length = routerAddresses.find((router) => isInSubnet(router, address))?.split('/')[1] ?? defaultLength;
+  const length =
+    routerAddresses.find((routerAddress) => isInSubnet(routerAddress, address))?.split('/')[1] ?? defaultLength;
   return address.includes('/') ? address : `${address}/${length}`;
 }
 
@@ -107,14 +108,15 @@ function withPrefixLength(address: string, routerAddresses: readonly string[], d
 function resolveSwitchName({ switches }: LogicalView, name: string): string {
   const switchesWithName = switches.filter((one) => one.name === name);
   const matches = switchesWithName.length > 0 ? switchesWithName : switches.filter(({ alias }) => alias === name);
-  const fix =
+  const ambiguityFix =
     switchesWithName.length > 0
       ? 'Rename one of them.'
       : `Choose ${formatList(
           matches.map((one) => one.name),
           'or',
         )}.`;
-  if (matches.length > 1) throw invalidSetting('switch', `${matches.length} switches have the name ${name}.`, fix);
+  if (matches.length > 1)
+    throw invalidSetting('switch', `${matches.length} switches have the name ${name}.`, ambiguityFix);
   if (matches[0] !== undefined) return matches[0].name;
   // No switch matches, so suggest up to eight unambiguous names.
   const displayNames = switches.map((one) => one.alias ?? one.name);
@@ -150,46 +152,47 @@ function resolvePortName({ ports }: LogicalView, switchPorts: readonly LogicalPo
 /** Refuses an existing port that is on another switch, is not a workload's port, or is already bound to a node. */
 function requireFreePort(
   { switches }: LogicalView,
-  { name, alias = name, parent, type, node, childOf }: LogicalPortView,
+  { name, alias = name, parent: portSwitch, type, node: boundNode, childOf: trunkParent }: LogicalPortView,
   request: WorkloadRequest,
   isRetry: boolean,
 ): void {
-  const isBoundByEarlierAttempt = isRetry && node === request.node;
-  // A workload's port has an empty `type`. A port in a trunk (`childOf`) is only bound through its parent, so it counts
-  // as free.
+  const isWorkloadPort = type === '';
+  const isBoundByEarlierAttempt = isRetry && boundNode === request.node;
+  // A port in a trunk is only bound through its parent port, so it counts as free.
+  const isBound = boundNode !== null && trunkParent === undefined;
   let problem: string | null = null;
-  if (parent !== request.onSwitch)
-    problem = `is a port of ${switches.find((one) => one.name === parent)?.alias ?? parent}`;
-  else if (type !== '') problem = `is a port of the type ${type}`;
-  else if (node !== null && childOf === undefined && !isBoundByEarlierAttempt) problem = `is already on ${node}`;
+  if (portSwitch !== request.onSwitch)
+    problem = `is a port of ${switches.find((one) => one.name === portSwitch)?.alias ?? portSwitch}`;
+  else if (!isWorkloadPort) problem = `is a port of the type ${type}`;
+  else if (isBound && !isBoundByEarlierAttempt) problem = `is already on ${boundNode}`;
   if (problem !== null)
     throw new LabError('input/taken', `${alias} ${problem}.`, { field: 'settings.name', fix: 'Choose another name.' });
 }
 
 /** Returns the first unused port name of the form `SWITCH-1`, `SWITCH-2`, and so on. */
-function chooseFreeName({ ports }: LogicalView, onSwitch: string): string {
+function chooseFreeName({ ports }: LogicalView, switchName: string): string {
   const names = new Set(ports.map(({ name }) => name));
   let number = 1;
-  while (names.has(`${onSwitch}-${number}`)) number += 1;
-  return `${onSwitch}-${number}`;
+  while (names.has(`${switchName}-${number}`)) number += 1;
+  return `${switchName}-${number}`;
 }
 
 /**
- * Validates the requested IPv4 address, or chooses a free one. Without a router nothing shows how large the subnet is,
- * so it is taken to be a /24.
+ * Validates the requested IPv4 address or, if it is empty, chooses a free one. Without a router nothing shows how large
+ * the subnet is, so it is taken to be a /24.
  */
 function resolveAddress(
   requestedAddress: string,
   routerAddresses: readonly string[],
   takenAddresses: readonly string[],
-  onSwitch: string,
+  switchName: string,
 ): string {
   if (requestedAddress === '') {
     const subnet = getSubnet(routerAddresses[0] ?? `${takenAddresses[0]}/24`);
     if (subnet === null)
       throw invalidSetting(
         'address',
-        `Nothing on ${onSwitch} has an IPv4 address yet.`,
+        `Nothing on ${switchName} has an IPv4 address yet.`,
         'Give one, e.g. 10.3.0.10/24.',
       );
     for (const host of iterateHostAddresses(subnet))
@@ -208,21 +211,20 @@ function resolveAddress(
       'address',
       `${stripPrefixLength(address)} is the network or broadcast address of ${getSubnet(address)}.`,
     );
-  if (
-    !requestedAddress.includes('/') &&
-    routerAddresses.length > 0 &&
-    !routerAddresses.some((router) => isInSubnet(router, requestedAddress))
-  )
+  const hasPrefixLength = requestedAddress.includes('/');
+  const isOutsideRouterSubnets =
+    routerAddresses.length > 0 && !routerAddresses.some((routerAddress) => isInSubnet(routerAddress, requestedAddress));
+  if (!hasPrefixLength && isOutsideRouterSubnets)
     throw invalidSetting(
       'address',
       `${requestedAddress} is not in ${formatList(
-        routerAddresses.flatMap((router) => getSubnet(router) ?? []),
+        routerAddresses.flatMap((routerAddress) => getSubnet(routerAddress) ?? []),
         'or',
       )}, so no router could reach it.`,
       'If you want that, add a prefix length.',
     );
   if (takenAddresses.includes(stripPrefixLength(address)))
-    throw new LabError('input/taken', `${stripPrefixLength(address)} is in use on ${onSwitch}.`, {
+    throw new LabError('input/taken', `${stripPrefixLength(address)} is in use on ${switchName}.`, {
       field: 'settings.address',
     });
   return address;

@@ -12,8 +12,8 @@
 
   /**
    * Depicts a partition in the Cluster view: a frame for each side, the cuts between the sides, and either the
-   * replication arrows or the network. A zone is the area of one side or, if its `side` is null, of the nodes that
-   * reach both sides.
+   * replication arrows or the network. A zone is the area of one side. A middle zone holds the nodes that reach all
+   * sides.
    */
   interface Props {
     zones: readonly PartitionZone[];
@@ -24,14 +24,16 @@
   const canvas = getCanvas();
 
   const incidentState = hasIncident() ? getIncident() : null;
-  /** The number that the incident card gives the link faults, counted from 1. It is 0 if the card lists none. */
+  const isMiddleZone = (zone: PartitionZone) => zone.side === null;
+  /** The number of the link faults in the incident's list of faults, counted from 1. It is 0 if there are none. */
   const faultNumber = $derived((incidentState?.incident?.faults.findIndex(({ kind }) => kind === 'links') ?? -1) + 1);
-  /** The positions of the cuts. A cut runs between two sides, or behind the nodes that reach both. */
+  /** The cuts are vertical lines. One runs through the centre of a middle zone, or between two adjacent sides. */
   const cuts = $derived(
-    zones.flatMap((zone, at) => {
-      const before = zones[at - 1];
-      if (zone.side === null) return [{ zone, x: (zone.left + zone.right) / 2 }];
-      return before === undefined || before.side === null ? [] : [{ zone, x: (before.right + zone.left) / 2 }];
+    zones.flatMap((zone, index) => {
+      const previousZone = zones[index - 1];
+      if (isMiddleZone(zone)) return [{ zone, x: (zone.left + zone.right) / 2 }];
+      const followsAnotherSide = previousZone !== undefined && !isMiddleZone(previousZone);
+      return followsAnotherSide ? [{ zone, x: (previousZone.right + zone.left) / 2 }] : [];
     }),
   );
   const arrows = $derived(
@@ -42,28 +44,31 @@
         : [{ link, path: buildStraightArrowPath(from, to, canvas.nodeWorldSize) }];
     }),
   );
-  const hasNetwork = $derived(lab.layers.management && arrows.length === 0);
+  const showsNetwork = $derived(lab.layers.management && arrows.length === 0);
 </script>
 
-{#each zones as zone, at (at)}
+{#each zones as zone, index (index)}
   {#if zone.side !== null}
-    <Side {zone} index={zone.side} client={lab.past.shownTime === null ? writing.findSideClient(zone.nodes) : null} />
+    {@const showsPresent = lab.past.shownTime === null}
+    <Side {zone} index={zone.side} client={showsPresent ? writing.findSideClient(zone.nodes) : null} />
   {/if}
 {/each}
 <Lines>
-  {#each cuts as { zone, x }, at (at)}<path class="gap" d="M{x} {zone.top + 36}V{zone.bottom}" />{/each}
-  {#if hasNetwork}<path class="network" d={buildPartitionNetworkPath(zones, canvas.positions)} />{/if}
+  {#each cuts as { zone, x }, index (index)}<path class="gap" d="M{x} {zone.top + 36}V{zone.bottom}" />{/each}
+  {#if showsNetwork}<path class="network" d={buildPartitionNetworkPath(zones, canvas.positions)} />{/if}
   {#each arrows as { link, path } (link.key)}<path class={['copy', link.state]} d={path} />{/each}
 </Lines>
-{#each cuts as { zone, x }, at (at)}
+{#each cuts as { zone, x }, index (index)}
   <b class="label t12" style="left:{x}px;top:{zone.top + 15}px">
     {#if faultNumber > 0}<FaultNumber number={faultNumber} />{/if}{words.cut}
   </b>
-  <!-- Label the nodes between the sides, if their zone is wide enough and has space above its first node. -->
-  {#if zone.side === null && zone.right - zone.left > 140}
-    {@const y =
+  <!-- Label a middle zone, if it is wide enough and has space above its topmost node. -->
+  {#if isMiddleZone(zone) && zone.right - zone.left > 140}
+    {@const nodesTop =
       Math.min(...zone.nodes.map((node) => canvas.positions.get(node)?.y ?? 0)) - canvas.nodeWorldSize.height / 2}
-    {#if y > zone.top + 60}<span class="label between t12" style="left:{x}px;top:{y - 22}px">{words.between}</span>{/if}
+    {#if nodesTop > zone.top + 60}<span class="label between t12" style="left:{x}px;top:{nodesTop - 22}px">
+        {words.between}
+      </span>{/if}
   {/if}
 {/each}
 

@@ -13,21 +13,27 @@ export function explainConnection(error: unknown, login: DatabaseLogin): OpenAtt
   return new OpenAtticError(503, text, chooseHint(code, message, login));
 }
 
-/**
- * Chooses the hint by the error code of Node.js or the SQLSTATE (PostgreSQL 17 documentation, appendix A): 28000 is an
- * invalid authorisation, 28P01 a wrong password, 3D000 an unknown database, and 25006 a read-only transaction.
- */
-function chooseHint(code: string, message: string, { host, name }: DatabaseLogin): string | null {
+/** PostgreSQL's error codes, from appendix A of its documentation (version 17). */
+const sqlStates = {
+  invalidAuthorisation: '28000',
+  wrongPassword: '28P01',
+  unknownDatabase: '3D000',
+  readOnlyTransaction: '25006',
+};
+
+/** Chooses the hint by the error code, which is one of Node.js or a SQLSTATE. */
+function chooseHint(code: string, message: string, { host, name: databaseName }: DatabaseLogin): string | null {
   if (code === 'ECONNREFUSED')
     return `PostgreSQL on ${host} does not run, or only listens on localhost: see listen_addresses in postgresql.conf there (step 3).`;
   if (code === 'ENOTFOUND' || code === 'EAI_AGAIN')
     return `${host} is not known here: check DNS or /etc/hosts (step 1).`;
   if (code === 'ETIMEDOUT' || code === 'EHOSTUNREACH') return `${host} does not respond. Is it running?`;
-  if (code === '28000' && message.includes('pg_hba.conf'))
+  if (code === sqlStates.invalidAuthorisation && message.includes('pg_hba.conf'))
     return `${host} does not accept this host yet: add a line to pg_hba.conf there and restart PostgreSQL (step 3).`;
-  if (code === '28P01') return `Copy the password from ${databaseIniPath} on the first host (step 2).`;
-  if (code === '3D000')
-    return `There is no database "${name}" yet: run \`oaconfig install\` on the first host (step 1).`;
-  if (code === '25006') return `The server on ${host} is a standby: set "host" in ${databaseIniPath} to the primary.`;
+  if (code === sqlStates.wrongPassword) return `Copy the password from ${databaseIniPath} on the first host (step 2).`;
+  if (code === sqlStates.unknownDatabase)
+    return `There is no database "${databaseName}" yet: run \`oaconfig install\` on the first host (step 1).`;
+  if (code === sqlStates.readOnlyTransaction)
+    return `The server on ${host} is a standby: set "host" in ${databaseIniPath} to the primary.`;
   return null;
 }

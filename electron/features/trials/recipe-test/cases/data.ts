@@ -16,18 +16,18 @@ import { writeDuringChange } from '../../scripted/concurrent-writes.ts';
 import { holdCases } from './hold.ts';
 
 /**
- * The longest time for which a follower stays stalled, by kind of database. The limit lets a step that waits for the
- * follower finish. It is longer for a database with a primary: in a switchover, the primary waits for its followers,
- * and only loses writes once that wait times out. In PostgreSQL, that takes a minute (`wal_sender_timeout`).
+ * The longest time for which a follower stays stalled, by kind of database. The stall has to end, because a step may be
+ * waiting for the follower.
+ * It is longer for a database with a primary. In a switchover, the primary waits for its followers, and only loses
+ * writes once that wait times out. In PostgreSQL, that takes a minute (`wal_sender_timeout`).
  */
 const maxStallMs = { majority: 20_000, primary: 90_000 } as const;
 
 /** A change that must either preserve all acknowledged writes, or be refused. */
 interface RiskyChange {
   readonly what: string;
-  /** Makes the change. @throws LabError of the run */
+  /** Makes the change. @throws LabError if it is refused or fails */
   run(): Promise<unknown>;
-  /** True if the recipe declares that the change erases data on purpose. */
   readonly mayLose?: boolean;
 }
 
@@ -38,28 +38,30 @@ interface RiskyChange {
  */
 export function dataCases(recipe: RecipeFile): readonly FolderCase[] {
   if (recipe.nodes.default === 1) return [];
-  const { words, leaderless, promotedBy } = getMainDatabase(recipe);
-  const whileStalled = `while one ${words.follower} is stalled`;
+  const { words: roleNames, leaderless: isLeaderless, promotedBy: failoverManager } = getMainDatabase(recipe);
+  const whileStalled = `while one ${roleNames.follower} is stalled`;
   const actions = recipe.actions.map((action): FolderCase => ({
     id: `data/do-${action.id}`,
     title: `Do ${action.id} ${whileStalled}`,
     run: (context) => tryAction(context, action),
   }));
-  const canRemove = recipe.join.length > 0 && recipe.nodes.max > recipe.nodes.min;
-  const removals = (leaderless ? (['follower'] as const) : (['leader', 'follower'] as const)).map(
-    (role): FolderCase => ({
-      id: `data/remove-${role}`,
-      title:
-        role === 'leader' ? `Remove the ${words.leader} ${whileStalled}` : `Remove a ${words.follower} that is stalled`,
-      run: (context) => tryRemoval(context, role),
-    }),
-  );
-  const failover = { id: 'data/failover', title: `Kill the ${words.leader} ${whileStalled}`, run: tryFailover };
+  const hasJoinSteps = recipe.join.length > 0;
+  const canRemoveMembers = hasJoinSteps && recipe.nodes.max > recipe.nodes.min;
+  const removableRoles = isLeaderless ? (['follower'] as const) : (['leader', 'follower'] as const);
+  const removals = removableRoles.map((role): FolderCase => ({
+    id: `data/remove-${role}`,
+    title:
+      role === 'leader'
+        ? `Remove the ${roleNames.leader} ${whileStalled}`
+        : `Remove a ${roleNames.follower} that is stalled`,
+    run: (context) => tryRemoval(context, role),
+  }));
+  const failover = { id: 'data/failover', title: `Kill the ${roleNames.leader} ${whileStalled}`, run: tryFailover };
   return [
     ...holdCases(recipe),
     ...actions,
-    ...(canRemove ? removals : []),
-    ...(promotedBy?.choosesNewest === true ? [failover] : []),
+    ...(canRemoveMembers ? removals : []),
+    ...(failoverManager?.choosesNewest === true ? [failover] : []),
   ];
 }
 
@@ -67,7 +69,9 @@ export function dataCases(recipe: RecipeFile): readonly FolderCase[] {
 async function tryAction(context: FolderCaseContext, action: FileAction): Promise<void> {
   const { recipe, labFixture } = context;
   const labShape = getLabShape(recipe);
-  const effect = getActionEffect(recipe, action);
+  const effectOnReplicas = getActionEffect(recipe, action);
+  const promotesOrReplaces = effectOnReplicas !== 'none' && effectOnReplicas !== 'unknown';
+  const declaresDataLoss = action.loses !== null;
   const buildChange = ({ lab }: CanaryClient, node: string): RiskyChange => {
     const nodeField = action.on === 'node' ? { node } : {};
     return {
@@ -76,14 +80,14 @@ async function tryAction(context: FolderCaseContext, action: FileAction): Promis
         lab.perform((backend) =>
           backend.call('lab.action', { lab: lab.name, action: action.id, settings: {}, ...nodeField }),
         ),
-      // An action that declares a loss (`loses`) may lose writes, unless it is known to promote or replace a replica.
-      mayLose: action.loses !== null && (effect === 'none' || effect === 'unknown'),
+      // A promotion or the replacement of a replica must never lose writes, whatever the recipe declares.
+      mayLose: declaresDataLoss && !promotesOrReplaces,
     };
   };
   const stall = await stallFollower(context, labShape);
   if (stall === null) return;
   const wasRefused = await tryChange(context, stall, buildChange(stall.client, stall.node));
-  // A change that has run leaves the lab unfit for the next case, so the lab is discarded.
+  // A change that has run leaves the lab unfit for the next case.
   if (!wasRefused) return labFixture.discard();
   // The guard refused, so the action's steps have not run. Repeat the action without a stall, to check that its steps
   // preserve the writes that arrive meanwhile.
@@ -114,10 +118,11 @@ async function tryFailover(context: FolderCaseContext): Promise<void> {
   const { client, node, written } = stall;
   const { lab, roles } = client;
   const leader = roles.pick('leader');
-  const others = lab.usableNodes.filter((one) => one !== node && one !== leader);
-  const isReplicated = async () => (await client.findNodesWithWrite(written.at(-1) ?? 0, others)).length > 0;
+  const otherNodes = lab.usableNodes.filter((one) => one !== node && one !== leader);
+  const isWriteOnAnotherFollower = async () =>
+    (await client.findNodesWithWrite(written.at(-1) ?? 0, otherNodes)).length > 0;
   const what = `kill ${roles.formatNode(leader)} while ${node} is stalled`;
-  if (!(await lab.waitUntil(client.timeoutMs, isReplicated)))
+  if (!(await lab.waitUntil(client.timeoutMs, isWriteOnAnotherFollower)))
     report({
       what,
       claimed: 'the newest copy is promoted',
@@ -133,30 +138,31 @@ async function tryFailover(context: FolderCaseContext): Promise<void> {
   await labFixture.discard();
 }
 
-interface StalledFollower {
+interface FollowerStall {
   readonly client: CanaryClient;
-  /** The stalled follower. */
+  /** The follower. */
   readonly node: string;
   /** The numbers of the writes that were acknowledged since the stall began. */
   readonly written: readonly number[];
+  /** False if a change is repeated on a healthy lab, for comparison. */
   readonly isStalled: boolean;
 }
 
 /**
- * Prepares a lab in which one follower is missing an acknowledged write. Its link is delayed and not cut, so that
- * Quorate has to learn of the lag from the recipe's scripts.
+ * Prepares a lab in which one follower is missing an acknowledged write. Its link is delayed, not cut: Quorate knows
+ * what a cut means, but can only learn of a lag from the recipe's scripts.
  * @returns null if the engine does not support link faults
  * @throws LabError 'command/failed' if no write is acknowledged
  */
-async function stallFollower(context: FolderCaseContext, labShape: LabShape): Promise<StalledFollower | null> {
+async function stallFollower(context: FolderCaseContext, labShape: LabShape): Promise<FollowerStall | null> {
   const client = await prepareLabWithWrite(context, labShape);
   const { lab, roles } = client;
   const node = roles.pick('follower');
-  const others = lab.usableNodes.filter((one) => one !== node);
+  const otherNodes = lab.usableNodes.filter((one) => one !== node);
   const port = getMainDatabase(context.recipe).ports?.peers;
   const fault = { delayMs: linkLimits.delayMs, loss: 0, ...(port === undefined ? {} : { port }) };
   // In a leaderless database, the follower receives writes from all other nodes.
-  const senders = roles.leader === null ? others : [roles.leader];
+  const senders = roles.leader === null ? otherNodes : [roles.leader];
   const links = senders.map((from) => ({ ...fault, from, to: node }));
   context.note(`stalling ${node}`);
   try {
@@ -171,7 +177,7 @@ async function stallFollower(context: FolderCaseContext, labShape: LabShape): Pr
     });
     return null;
   }
-  const writeNumber = await client.write(others);
+  const writeNumber = await client.write(otherNodes);
   if (writeNumber !== null) return { client, node, written: [writeNumber], isStalled: true };
   throw new LabError('command/failed', `No write is acknowledged while ${node} is stalled.`, {
     detail: client.lastFailure.join('\n'),
@@ -184,7 +190,7 @@ async function stallFollower(context: FolderCaseContext, labShape: LabShape): Pr
  */
 async function tryChange(
   context: FolderCaseContext,
-  { client, node, written, isStalled }: StalledFollower,
+  { client, node, written, isStalled }: FollowerStall,
   riskyChange: RiskyChange,
 ): Promise<boolean> {
   const { lab } = client;
@@ -216,14 +222,14 @@ async function tryChange(
     async () => void (await waitForAll([makeChange(), endStall()])),
   );
   await lab.waitUntil(client.timeoutMs, () => lab.isSteady);
-  const failure = await describeLostWrites(client, [...client.rows, ...written, ...concurrentWrites]);
+  const lossDescription = await describeLostWrites(client, [...client.rows, ...written, ...concurrentWrites]);
   // The guard refuses with an `input/*` error. Any other error comes from a step that ran.
   const wasRefused = changeState.failure?.code.startsWith('input/') === true;
   const outcomeIfRun = changeState.failure === undefined ? 'done' : 'it fails';
   const outcome = wasRefused ? 'refused' : outcomeIfRun;
   const details = [changeState.failure?.message ?? [], client.lastFailure].flat();
-  const check = buildCheck(what, 'no acknowledged write is lost', failure, details);
-  if (failure === null) context.report({ ...check, happened: `${outcome}; all writes are kept` });
+  const check = buildCheck(what, 'no acknowledged write is lost', lossDescription, details);
+  if (lossDescription === null) context.report({ ...check, happened: `${outcome}; all writes are kept` });
   else context.report(riskyChange.mayLose === true ? { ...check, result: 'warning' } : check);
   return wasRefused;
 }

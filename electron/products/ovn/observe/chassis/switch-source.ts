@@ -13,7 +13,9 @@ export interface SwitchOptions extends SourceOptions {
   readonly socket: string;
 }
 
-/** The inactivity probe of the connection. It is slower than for a Raft database, because no quorum depends on it. */
+/**
+ * The keepalive of the connection. Its intervals are longer than for a Raft database, because no quorum depends on it.
+ */
 const inactivityProbe = { idleMs: 3000, timeoutMs: 3000 };
 const monitorTimeoutMs = 10_000;
 
@@ -23,9 +25,9 @@ const monitorTimeoutMs = 10_000;
  */
 export class SwitchSource {
   readonly #connection: OvsdbConnection;
-  #ends: readonly TunnelEnd[] = [];
+  #tunnelEndpoints: readonly TunnelEnd[] = [];
   #settings: ChassisSettings | null = null;
-  #loaded = false;
+  #hasLoadedTables = false;
 
   constructor(private readonly options: SwitchOptions) {
     const { sockets, node, socket, now, onChange } = options;
@@ -54,7 +56,7 @@ export class SwitchSource {
   }
 
   get settled(): boolean {
-    return this.#loaded || this.#connection.absent || this.#connection.silent;
+    return this.#hasLoadedTables || this.#connection.absent || this.#connection.silent;
   }
 
   get lastAnswerAt(): Millis | null {
@@ -63,7 +65,7 @@ export class SwitchSource {
 
   /** The node's tunnel endpoints. While it is unresponsive, these are the last known ones. */
   get ends(): readonly TunnelEnd[] {
-    return this.#ends;
+    return this.#tunnelEndpoints;
   }
 
   /** The node's chassis settings: null before its first response, and the last known ones while it is unresponsive. */
@@ -75,11 +77,11 @@ export class SwitchSource {
     this.#connection.close();
   }
 
-  /** Follows the tables over a new session, and extracts the tunnel ends and the settings after each change. */
+  /** Monitors the tables over a new session, and extracts the tunnel endpoints and the settings after each change. */
   async #monitor(session: JsonRpcSession): Promise<void> {
     try {
       const handleTables = (tables: OvsdbTables) => {
-        this.#ends = readTunnelEnds(tables);
+        this.#tunnelEndpoints = readTunnelEnds(tables);
         this.#settings = readChassisSettings(tables);
         this.options.onChange();
       };
@@ -89,7 +91,7 @@ export class SwitchSource {
         handleTables,
         monitorTimeoutMs,
       );
-      this.#loaded = true;
+      this.#hasLoadedTables = true;
       handleTables(tables);
     } catch (error) {
       if (!(error instanceof LabError)) throw error;

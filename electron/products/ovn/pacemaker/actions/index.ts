@@ -11,5 +11,6 @@ export const pacemakerActions: readonly RecipeAction[] = [
   ...pacemakerNodeActions,
   ...pacemakerFailureActions,
   ...balancerActions,
+  // OVN's programs have their plain names here, without a prefix.
   addWorkloadAction(''),
 ];

@@ -6,12 +6,13 @@ import type { ClusterQueryRunner } from './cluster-query.ts';
 /** Why a node cannot be fenced. */
 export interface FencingFailure {
   readonly target: string;
-  /** What the fencer reported about a failing device. Omitted if no device lists the target. */
+  /** The error that Pacemaker reported for a fence device. Omitted if no device lists the target. */
   readonly quote?: Quote;
 }
 
 /**
- * The fence agents that report a good status, but need a person or the failed node itself (stonith(8) of cluster-glue).
+ * Fence agents that report a good status, but only work with the help of a person or of the failed node itself. See
+ * stonith(8) of cluster-glue.
  */
 const unusableAgents = ['meatware', 'suicide', 'ssh', 'external/ssh'];
 
@@ -19,10 +20,11 @@ const unusableAgents = ['meatware', 'suicide', 'ssh', 'external/ssh'];
 const statusTimeoutOption = '--timeout=8';
 
 /**
- * Checks whether a failed node could be fenced, which a simulation simply assumes. On each remaining node, it runs
- * `stonith_admin` (Pacemaker 2.1) to list the devices that can fence the target, and to query their status. Nothing is
- * fenced. One working device is enough, unless the configuration has fencing levels: groups of devices that must all
- * work.
+ * Checks whether a failed node could be fenced, without fencing it. Pacemaker's failover simulation just assumes that
+ * it can.
+ * On each remaining node, `stonith_admin` (Pacemaker 2.1) lists the devices that can fence the target, and queries
+ * their status. One working device is enough, unless the configuration has fencing levels. Then all devices of one
+ * level must work.
  * @returns null if the target can be fenced, otherwise why it cannot
  */
 export async function findFencingFailure(
@@ -33,7 +35,7 @@ export async function findFencingFailure(
 ): Promise<FencingFailure | null> {
   const levels = listFencingLevels(cib, target);
   const workingDevices = new Set<string>();
-  let quote: Quote | undefined;
+  let firstDeviceError: Quote | undefined;
   for (const node of remainingNodes) {
     const runStonithAdmin = (...args: readonly string[]) =>
       runQuery({
@@ -42,31 +44,34 @@ export async function findFencingFailure(
         words: ['stonith_admin', ...args, statusTimeoutOption],
       });
     const capableDevices = (await runStonithAdmin('--list', target)).stdout.split('\n').map((line) => line.trim());
-    const devicesToQuery = listFenceDevices(cib).filter(
+    const devicesToQuery = listUsableFenceDevices(cib).filter(
       (device) => capableDevices.includes(device) && !workingDevices.has(device),
     );
     for (const device of devicesToQuery) {
       const { exitCode, stdout, stderr } = await runStonithAdmin('--query', device);
       const lastOutputLine = `${stdout}\n${stderr}`.trim().split('\n').at(-1) ?? '';
       if (exitCode === 0) workingDevices.add(device);
-      else if (lastOutputLine !== '') quote ??= { node, text: lastOutputLine };
+      else if (lastOutputLine !== '') firstDeviceError ??= { node, text: lastOutputLine };
     }
     const canFence =
       levels.length === 0
         ? workingDevices.size > 0
-        : levels.some((level) => level.every((one) => workingDevices.has(one)));
+        : levels.some((level) => level.every((device) => workingDevices.has(device)));
     if (canFence) return null;
   }
-  return { target, ...(quote === undefined ? {} : { quote }) };
+  return { target, ...(firstDeviceError === undefined ? {} : { quote: firstDeviceError }) };
 }
 
-const listFenceDevices = (cib: Element): readonly string[] =>
+const listUsableFenceDevices = (cib: Element): readonly string[] =>
   xmlDescendants(cib, 'primitive')
-    .filter((one) => xmlAttribute(one, 'class') === 'stonith' && !unusableAgents.includes(xmlAttribute(one, 'type')))
-    .map((one) => xmlAttribute(one, 'id'));
+    .filter(
+      (primitive) =>
+        xmlAttribute(primitive, 'class') === 'stonith' && !unusableAgents.includes(xmlAttribute(primitive, 'type')),
+    )
+    .map((primitive) => xmlAttribute(primitive, 'id'));
 
 /**
- * Lists the devices of each fencing level that names the target. If there are levels, the fencer uses no other device.
+ * Lists the devices of each fencing level that names the target. If there are levels, Pacemaker uses no other device.
  */
 const listFencingLevels = (cib: Element, target: string): readonly (readonly string[])[] =>
   xmlDescendants(cib, 'fencing-level')

@@ -14,14 +14,17 @@ export const formatRepairCauses = (repairs: readonly ConfigurationRepair[]): str
  * advice says that the cause is unknown.
  */
 export function adviseCibRepairs(repairs: readonly ConfigurationRepair[] | null): Advice {
-  const [first, second] = repairs ?? [];
-  if (repairs === null || first === undefined) return unknownCause();
-  const command = repairs.map((one) => one.command).join(' && ');
-  const actionOfOnlyRepair = second === undefined ? first.remedy : undefined;
-  return { fix: command, remedies: [actionOfOnlyRepair ?? { do: 'type', command }] };
+  if (repairs === null || repairs.length === 0) return unknownCause();
+  const command = repairs.map((repair) => repair.command).join(' && ');
+  const remedyOfOnlyRepair = repairs.length === 1 ? repairs[0]?.remedy : undefined;
+  // Unless one action makes the repair, the remedy is to type the command.
+  return { fix: command, remedies: [remedyOfOnlyRepair ?? { do: 'type', command }] };
 }
 
-/** Returns the advice that removes an obstacle to a Pacemaker failover, with Pacemaker's own message about it. */
+/**
+ * Returns the advice that removes an obstacle to a Pacemaker failover. It quotes Pacemaker's own message, if there is
+ * one.
+ */
 export const adviseObstacleRemoval = ({ repairs, quote }: FailoverObstacle): Advice => ({
   ...adviseCibRepairs(repairs),
   ...(quote === undefined ? {} : { quote }),
@@ -33,17 +36,16 @@ export function describeFailoverObstacle({ predictedAction, repairs }: FailoverO
   return `Pacemaker would ${predictedAction}${causes}`;
 }
 
-/**
- * Describes why a backup could not be promoted, e.g. `node-3 cannot take over: it is in standby`. An empty list of
- * repairs means that its server only has to start. Null means that the cause is unknown.
- */
+/** Describes why a backup could not be promoted, e.g. `node-3 cannot take over: it is in standby`. */
 export function describeBlockedTakeover(node: string, obstacle: FailoverObstacle): string {
   const { repairs } = obstacle;
-  if (repairs?.length === 0) return `${node} cannot take over yet: it has no promotion score`;
-  if (repairs === null) return `${node} cannot take over: ${describeFailoverObstacle(obstacle)}`;
+  const onlyHasToStart = repairs?.length === 0;
+  if (onlyHasToStart) return `${node} cannot take over yet: it has no promotion score`;
+  const isCauseUnknown = repairs === null;
+  if (isCauseUnknown) return `${node} cannot take over: ${describeFailoverObstacle(obstacle)}`;
   // If the first cause is about this node, say "it is in standby" instead of repeating the node's name.
-  const rewordedRepairs = repairs.map((one, index) =>
-    index === 0 && one.subject?.node === node ? { ...one, cause: `it ${one.subject.phrase}` } : one,
+  const rewordedRepairs = repairs.map((repair, index) =>
+    index === 0 && repair.subject?.node === node ? { ...repair, cause: `it ${repair.subject.phrase}` } : repair,
   );
   return `${node} cannot take over: ${formatRepairCauses(rewordedRepairs)}`;
 }

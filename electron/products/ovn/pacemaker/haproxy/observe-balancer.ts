@@ -18,7 +18,7 @@ export interface BalancerSources {
   /** The name of the balancer's node, which is also its role (`auxiliaryRole`). */
   readonly node: string;
   readonly backends: readonly HaproxyBackend[];
-  /** The Pacemaker resource whose promoted node must be the only server that is up. */
+  /** The Pacemaker resource of the databases. HAProxy must only send clients to the node on which it is promoted. */
   readonly resource: string;
   /** Creates the observer of the cluster behind the balancer. */
   readonly openClusterWatch: OpenWatch;
@@ -34,43 +34,45 @@ export function watchBalancer(
 ): ProductWatch {
   const isBalancer = ({ labels }: FoundNode) => getAuxiliaryRole(labels) === node;
   const sources = lab.openSources((options) => new BalancerSource(options), isBalancer);
-  const observeCluster = lab.nestWatch(openClusterWatch, (one) => !isBalancer(one));
+  const observeCluster = lab.nestWatch(openClusterWatch, (foundNode) => !isBalancer(foundNode));
   return {
     current: (hasPersisted) => {
       const cluster = observeCluster();
       const balancer = collectFacts(node, sources);
-      const balancerObserved = toObserved('show stat of HAProxy', balancer);
+      const balancerObservation = toObserved('show stat of HAProxy', balancer);
       const databases = cluster.databases.map((database) => {
         const backend = backends.find((one) => one.database === database.id);
         const outage =
           backend === undefined ? null : diagnoseBalancerOutage(balancer, backend, getQuorum(database).leader);
         return outage === null ? database : { ...database, outage };
       });
-      const promoted = promotedNodes(cluster, resource);
+      const promoted = listPromotedNodes(cluster, resource);
       return {
         ...cluster,
         databases,
-        entities: mergeEntities(cluster.entities ?? null, balancerObserved, buildBackendEntities(balancer, backends)),
+        entities: mergeEntities(
+          cluster.entities ?? null,
+          balancerObservation,
+          buildBackendEntities(balancer, backends),
+        ),
         services: new Map([...cluster.services, [node, balancer.answers ? ['haproxy'] : []]]),
-        answers: new Map([...cluster.answers, [node, balancerObserved]]),
+        answers: new Map([...cluster.answers, [node, balancerObservation]]),
         warnings: [...listBalancerWarnings({ balancer, backends, promoted }, hasPersisted), ...cluster.warnings],
       };
     },
   };
 }
 
-/**
- * Collects the state of the balancer's container from the engine, and that of HAProxy from its source. `absent` means
- * that the node responds, but HAProxy does not run on it. A `late` response is overdue, but HAProxy may only be slow.
- */
+/** Collects the state of the balancer's container from the engine, and that of HAProxy from its source. */
 function collectFacts(node: string, sources: NodeSources<BalancerSource>): BalancerFacts {
   const [balancerNode] = sources.nodes;
   const source = sources.get(node);
   const isRunning = balancerNode?.state === 'running';
+  const disconnectedAddresses = balancerNode?.detached ?? [];
   return {
     node,
     state: balancerNode?.state ?? null,
-    cut: balancerNode !== undefined && balancerNode.detached.length > 0,
+    cut: disconnectedAddresses.length > 0,
     answers: isRunning && source?.answers === true,
     asking: sources.asking(node) || (isRunning && source?.late === true),
     absent: source?.absent === true,
@@ -80,7 +82,7 @@ function collectFacts(node: string, sources: NodeSources<BalancerSource>): Balan
 }
 
 /** Lists the nodes on which Pacemaker has promoted the resource, or returns null while that is unknown. */
-function promotedNodes({ entities }: Observations, resource: string): readonly string[] | null {
+function listPromotedNodes({ entities }: Observations, resource: string): readonly string[] | null {
   if (entities?.answers !== true) return null;
   const placements = entities.entities.find(({ name }) => name === resource)?.on ?? [];
   return placements.filter(({ state }) => state === 'Promoted').map(({ node }) => node);
@@ -88,46 +90,47 @@ function promotedNodes({ entities }: Observations, resource: string): readonly s
 
 /**
  * Combines the entities (displayed objects, such as resources and backends) of the cluster and of the balancer. The
- * result counts as responding if either source does. The entities of an unresponsive source report their own state as
- * unknown.
+ * result counts as responding if either of the two responds. The entities of the other one then report their own state
+ * as unknown.
  */
 function mergeEntities(
   clusterEntities: EntitiesView | null,
-  balancer: Observed,
+  balancerObservation: Observed,
   balancerEntities: EntitiesView['entities'],
 ): EntitiesView {
-  const sources = clusterEntities === null ? [balancer] : [clusterEntities, balancer];
-  const responding = sources.filter(({ answers }) => answers);
-  const reportedSources = responding.length > 0 ? responding : sources;
-  const times = reportedSources.flatMap(({ observedAt }): readonly Millis[] =>
+  const observations = clusterEntities === null ? [balancerObservation] : [clusterEntities, balancerObservation];
+  const respondingObservations = observations.filter(({ answers }) => answers);
+  const reportedObservations = respondingObservations.length > 0 ? respondingObservations : observations;
+  const responseTimes = reportedObservations.flatMap(({ observedAt }): readonly Millis[] =>
     observedAt === null ? [] : [observedAt],
   );
   return {
-    source: reportedSources.map(({ source }) => source).join(', '),
-    observedAt: times.length === 0 ? null : Math.max(...times),
-    answers: responding.length > 0,
+    source: reportedObservations.map(({ source }) => source).join(', '),
+    observedAt: responseTimes.length === 0 ? null : Math.max(...responseTimes),
+    answers: respondingObservations.length > 0,
     entities: [...(clusterEntities?.entities ?? []), ...balancerEntities],
   };
 }
 
 /**
- * Diagnoses why clients cannot write to a database through the balancer, although a server is active. Returns null if
- * HAProxy sends all clients to the active server. It also returns null if HAProxy is unresponsive or cut, which has a
- * warning of its own, or if HAProxy does not report this backend.
- * @param active the node with the active server; null if there is none, and then the result is null too
+ * Diagnoses why clients cannot write to a database through the balancer, although a server is active. Returns null if:
+ * - HAProxy sends all clients to the active server;
+ * - no server is active;
+ * - HAProxy does not report this backend;
+ * - HAProxy is unresponsive or cut, which has a warning of its own.
  */
 export function diagnoseBalancerOutage(
   facts: BalancerFacts,
   { name, short }: HaproxyBackend,
-  active: string | null,
+  activeNode: string | null,
 ): DatabaseOutage | null {
   const servers = facts.stats.find((one) => one.name === name)?.servers;
-  if (active === null || servers === undefined || !facts.answers || facts.cut) return null;
+  if (activeNode === null || servers === undefined || !facts.answers || facts.cut) return null;
   const nodesUp = servers.filter((server) => server.up).map((server) => server.name);
   if (nodesUp.length === 0) return { why: `${facts.node} has no server for ${short}` };
-  const inactiveNodesUp = nodesUp.filter((node) => node !== active);
+  const inactiveNodesUp = nodesUp.filter((node) => node !== activeNode);
   if (inactiveNodesUp.length === 0) return null;
   const affectsOnlySomeClients = inactiveNodesUp.length < nodesUp.length;
-  const why = `${facts.node} ${affectsOnlySomeClients ? 'also ' : ''}sends clients to ${formatList(inactiveNodesUp)}, but only ${active} is active`;
+  const why = `${facts.node} ${affectsOnlySomeClients ? 'also ' : ''}sends clients to ${formatList(inactiveNodesUp)}, but only ${activeNode} is active`;
   return { why, ...(affectsOnlySomeClients ? { partly: true as const } : {}) };
 }

@@ -22,7 +22,7 @@ export interface ParsedFlags {
 /** The values of the flags in a command line, by name. */
 export class FlagValues {
   constructor(
-    private readonly declared: readonly Flag[],
+    private readonly declaredFlags: readonly Flag[],
     private readonly given: ReadonlyMap<string, readonly string[]>,
   ) {}
 
@@ -33,7 +33,7 @@ export class FlagValues {
 
   /** The last value that was given, the default value, or `''`. */
   text(name: string): string {
-    return this.given.get(name)?.at(-1) ?? this.declared.find((flag) => flag.name === name)?.defaultValue ?? '';
+    return this.given.get(name)?.at(-1) ?? this.declaredFlags.find((flag) => flag.name === name)?.defaultValue ?? '';
   }
 
   /** All values that were given, in order. */
@@ -55,10 +55,10 @@ const FALSE_VALUES = new Set(['0', 'f', 'F', 'false', 'FALSE', 'False']);
  * `-n value`, `-nvalue`, `-abc` for several bools, and `--` before arguments that are not flags.
  * @throws CommandError with pflag's message, e.g. `unknown flag: --x`, `flag needs an argument: --cert`
  */
-export function parseFlags(argv: readonly string[], declared: readonly Flag[]): ParsedFlags {
+export function parseFlags(argv: readonly string[], declaredFlags: readonly Flag[]): ParsedFlags {
   const positional: string[] = [];
   const valuesByName = new Map<string, string[]>();
-  const remaining = [...argv];
+  const remainingArguments = [...argv];
   const assign = (flag: Flag, value: string) => {
     const problem = findValueProblem(flag, value);
     if (problem !== null) {
@@ -67,45 +67,54 @@ export function parseFlags(argv: readonly string[], declared: readonly Flag[]): 
     }
     valuesByName.set(flag.name, [...(valuesByName.get(flag.name) ?? []), value]);
   };
-  for (let argument = remaining.shift(); argument !== undefined; argument = remaining.shift()) {
+  for (let argument = remainingArguments.shift(); argument !== undefined; argument = remainingArguments.shift()) {
     if (argument === '--') {
-      positional.push(...remaining);
+      positional.push(...remainingArguments);
       break;
     }
     if (!argument.startsWith('-') || argument === '-') positional.push(argument);
-    else if (argument.startsWith('--')) parseLong(argument, declared, remaining, assign);
-    else parseShort(argument, declared, remaining, assign);
+    else if (argument.startsWith('--')) parseLong(argument, declaredFlags, remainingArguments, assign);
+    else parseShort(argument, declaredFlags, remainingArguments, assign);
   }
-  return { positional, flags: new FlagValues(declared, valuesByName) };
+  return { positional, flags: new FlagValues(declaredFlags, valuesByName) };
 }
 
-type Assign = (flag: Flag, value: string) => void;
+type AssignValue = (flag: Flag, value: string) => void;
 
 /**
- * Parses `--name=value`, `--name value`, or `--name` for a bool. A separate value is removed from `remaining`, the
- * arguments not yet parsed.
+ * Parses `--name=value`, `--name value`, or `--name` for a bool. A separate value is removed from `remainingArguments`.
  */
-function parseLong(argument: string, declared: readonly Flag[], remaining: string[], assign: Assign): void {
+function parseLong(
+  argument: string,
+  declaredFlags: readonly Flag[],
+  remainingArguments: string[],
+  assign: AssignValue,
+): void {
   // `value` is undefined if there is no `=`.
   const [, name = '', value] = /^--([^=]*)(?:=([\s\S]*))?$/.exec(argument) ?? [];
   if (name === '' || name.startsWith('-')) throw new CommandError(`bad flag syntax: ${argument}`);
-  const flag = declared.find((candidate) => candidate.name === name);
+  const flag = declaredFlags.find((candidate) => candidate.name === name);
   if (flag === undefined) throw new CommandError(`unknown flag: --${name}`);
   if (value !== undefined) return assign(flag, value);
   if (flag.kind === 'bool') return assign(flag, 'true');
-  const nextArgument = remaining.shift();
+  const nextArgument = remainingArguments.shift();
   if (nextArgument === undefined) throw new CommandError(`flag needs an argument: --${name}`);
   assign(flag, nextArgument);
 }
 
 /**
  * Parses an argument such as `-df` letter by letter. Bool flags can follow each other. The first flag with a value ends
- * the argument: the value is the rest of it (`-n=5`, `-n5`), or is removed from `remaining` (`-n 5`).
+ * the argument: the value is the rest of it (`-n=5`, `-n5`), or is removed from `remainingArguments` (`-n 5`).
  */
-function parseShort(argument: string, declared: readonly Flag[], remaining: string[], assign: Assign): void {
+function parseShort(
+  argument: string,
+  declaredFlags: readonly Flag[],
+  remainingArguments: string[],
+  assign: AssignValue,
+): void {
   for (let letters = argument.slice(1); letters !== '';) {
     const letter = String.fromCodePoint(letters.codePointAt(0) ?? 0);
-    const flag = declared.find((candidate) => candidate.shorthand === letter);
+    const flag = declaredFlags.find((candidate) => candidate.shorthand === letter);
     if (flag === undefined) {
       throw new CommandError(`unknown shorthand flag: ${goQuoteRune(letter)} in -${letters}`);
     }
@@ -117,7 +126,7 @@ function parseShort(argument: string, declared: readonly Flag[], remaining: stri
       continue;
     }
     if (afterLetter !== '') return assign(flag, afterLetter);
-    const nextArgument = remaining.shift();
+    const nextArgument = remainingArguments.shift();
     if (nextArgument === undefined)
       throw new CommandError(`flag needs an argument: ${goQuoteRune(letter)} in -${letters}`);
     return assign(flag, nextArgument);
@@ -142,21 +151,23 @@ function findValueProblem(flag: Flag, value: string): string | null {
 }
 
 /**
- * Yields the indexes of the positional arguments before any `--`, which are used to find the command. Like cobra, this
- * does not report unknown flags; {@link parseFlags} does so later.
+ * Yields the indexes of the positional arguments before any `--`. The caller finds the subcommand among them. Like
+ * cobra, this does not report unknown flags; {@link parseFlags} does so later.
  */
-export function* findPositionalIndexes(argv: readonly string[], declared: readonly Flag[]): Generator<number> {
-  const isBool = (matches: (flag: Flag) => boolean) => declared.some((flag) => matches(flag) && flag.kind === 'bool');
+export function* findPositionalIndexes(argv: readonly string[], declaredFlags: readonly Flag[]): Generator<number> {
+  const boolFlags = declaredFlags.filter((flag) => flag.kind === 'bool');
   for (let index = 0; index < argv.length; index++) {
     const argument = argv[index] ?? '';
     if (argument === '--') return;
     // A flag that is not a bool takes the next argument as its value, which is skipped.
-    const isLongFlagWithoutValue = argument.startsWith('--') && !argument.includes('=');
+    const isLongFlagWithoutEquals = argument.startsWith('--') && !argument.includes('=');
     const isSingleShortFlag = argument.startsWith('-') && argument.length === 2;
-    if (isLongFlagWithoutValue) {
-      if (!isBool((flag) => flag.name === argument.slice(2))) index++;
+    if (isLongFlagWithoutEquals) {
+      const takesValue = !boolFlags.some((flag) => flag.name === argument.slice(2));
+      if (takesValue) index++;
     } else if (isSingleShortFlag) {
-      if (!isBool((flag) => flag.shorthand === argument.slice(1))) index++;
+      const takesValue = !boolFlags.some((flag) => flag.shorthand === argument.slice(1));
+      if (takesValue) index++;
     } else if (argument !== '' && !argument.startsWith('-')) yield index;
   }
 }

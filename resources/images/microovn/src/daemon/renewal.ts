@@ -5,12 +5,15 @@ import { describeThrownValue } from './refusal.ts';
 import { getClusterAuthority, configKey } from './cluster-contents.ts';
 import { writeDaemonLog } from './log.ts';
 
-const RENEW_DAYS = 10;
+const RENEW_BEFORE_EXPIRY_DAYS = 10;
 
-/** Renews the CA and the certificates that expire within 10 days, in the background. Failures are logged. */
+/**
+ * Renews the certificate authority (CA) and this member's certificates, each only if it expires within 10 days. It
+ * works in the background, and logs failures.
+ */
 export function renewCertificates(member: NodeMember): void {
   renewAuthority(member)
-    .then(() => member.renew(RENEW_DAYS))
+    .then(() => member.renew(RENEW_BEFORE_EXPIRY_DAYS))
     .catch((error: unknown) => writeDaemonLog(`renewal: ${describeThrownValue(error)}`));
 }
 
@@ -44,12 +47,12 @@ export function getMsUntilRenewal(now: Date, randomFraction: number): number {
  * soon. The members notice the new CA in the database, and reissue their certificates.
  */
 async function renewAuthority(member: NodeMember): Promise<void> {
-  const snapshot = await member.database.ready();
-  const isGeneratedCa = snapshot.config.get(configKey.caAutoRenew) === 'yes';
+  const databaseContents = await member.database.ready();
+  const isGeneratedCa = databaseContents.config.get(configKey.caAutoRenew) === 'yes';
   if (
     !member.database.isLeader ||
     !isGeneratedCa ||
-    !expiresWithinDays(getClusterAuthority(snapshot).certificate, RENEW_DAYS)
+    !expiresWithinDays(getClusterAuthority(databaseContents).certificate, RENEW_BEFORE_EXPIRY_DAYS)
   )
     return;
   await member.database.change(() => replaceAuthority(createCertificateAuthority(), /* autoRenew */ true));
