@@ -18,15 +18,15 @@
   import { buildRedeployRequest } from './redeploy.ts';
 
   /**
-   * A dialog that shows the files that a lab was deployed with, e.g. the preseeds of LXD. The user can copy or save a
-   * file, or deploy a new lab from the files.
+   * A dialog that shows a lab's *documents*: the files that it was deployed with, e.g. the preseeds of LXD. The user
+   * can copy or save one, or deploy a new lab from them.
    */
   interface Props {
     lab: string;
     recipe: RecipeCard;
-    /** The name of the file to show first. */
+    /** The name of the document to show first. */
     file?: string;
-    onDeploy: (recipe: RecipeCard, asked: Partial<LabRequest>, lead: string) => void;
+    onDeploy: (recipe: RecipeCard, request: Partial<LabRequest>, lead: string) => void;
     onClose: () => void;
   }
   let { lab, recipe, file, onDeploy, onClose }: Props = $props();
@@ -40,7 +40,7 @@
   const selectedDocument = $derived(
     labDocuments?.documents.find(({ name }) => name === selectedName) ?? labDocuments?.documents[0],
   );
-  // A file without a node is a template. The other files are what each node was given.
+  // A document without a node is a template. The others are what each node was given.
   const groups = $derived(
     [
       {
@@ -81,17 +81,17 @@
       <Tabs.List class="document-list" aria-label={words.documents.files}>
         {#each groups as group (group.title)}
           <span class="group" aria-hidden="true">{group.title}</span>
-          {#each group.documents as one (one.name)}
-            <Tabs.Trigger value={one.name} class="document-tab">{one.name}</Tabs.Trigger>
+          {#each group.documents as labDocument (labDocument.name)}
+            <Tabs.Trigger value={labDocument.name} class="document-tab">{labDocument.name}</Tabs.Trigger>
           {/each}
         {/each}
       </Tabs.List>
       <div class="text">
-        {#each labDocuments?.documents ?? [] as one (one.name)}
-          <Tabs.Content value={one.name} class="document-text">
+        {#each labDocuments?.documents ?? [] as labDocument (labDocument.name)}
+          <Tabs.Content value={labDocument.name} class="document-text">
             <div class="head">
-              <p class="note t12"><RichText text={one.note} /></p>
-              <CopyButton text={one.text} showsLabel />
+              <p class="note t12"><RichText text={labDocument.note} /></p>
+              <CopyButton text={labDocument.text} showsLabel />
             </div>
             <!-- A region that scrolls must be reachable by keyboard. -->
             <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
@@ -99,7 +99,8 @@
               class="listing"
               tabindex="0"
               role="group"
-              aria-label={one.name}>{#each splitAtPlaceholders(one.text) as part, at (at)}{#if at % 2 === 1}<b>{part}</b
+              aria-label={labDocument.name}>{#each splitAtPlaceholders(labDocument.text) as part, index (index)}{#if index % 2 === 1}<b
+                    >{part}</b
                   >{:else}{part}{/if}{/each}</pre>
           </Tabs.Content>
         {/each}

@@ -22,8 +22,8 @@ export class LabKeys {
   ) {}
 
   /**
-   * Handles a key pressed in a terminal. Returns true if it is one of the page's shortcuts, which must not reach the
-   * shell.
+   * Handles a key pressed in a terminal. Returns true if it is one of the app's shortcuts, which must not reach the
+   * terminal's program.
    */
   handleTerminalKey(event: KeyboardEvent): boolean {
     if (findShortcut('page', event) === 'palette') return true;
@@ -42,7 +42,7 @@ export class LabKeys {
         this.dock.searchedShellKey = session?.key ?? null;
         break;
       case 'leave':
-        // Moves the focus out of the terminal, to the tab that the dock's left half shows.
+        // Move the focus out of the terminal, to the active tab of the dock's left half.
         document.getElementById(`tab-${this.dock.tabs.left}`)?.focus();
         break;
       case null:
@@ -65,27 +65,30 @@ export class LabKeys {
       case 'break':
         callbacks.openBreak();
         return true;
-      case 'addNode':
-        // A node can only be added while no run is changing the lab.
-        if (lab.recipe?.canResize !== true || lab.liveView?.runId !== null) return false;
+      case 'addNode': {
+        const isIdle = lab.liveView?.runId === null;
+        if (lab.recipe?.canResize !== true || !isIdle) return false;
         callbacks.addNode();
         return true;
+      }
       case 'logical':
         if (lab.canvas !== 'cluster') return false;
         lab.toggleLayer('logical');
         return true;
       case 'event': {
         // Steps through the flight recorder's events. Without an event to go to, returns to the live view.
-        const eventTime = findAdjacentEventTime(lab.events, lab.past.cursor, event.key === '[' ? -1 : 1);
+        const direction = event.key === '[' ? -1 : 1;
+        const eventTime = findAdjacentEventTime(lab.events, lab.past.cursor, direction);
         if (eventTime === null) lab.past.returnToLive();
-        else lab.past.seek(eventTime, true);
+        else lab.past.seek(eventTime, /* is the time of an event */ true);
         return true;
       }
-      case 'back':
-        // `past.cursor` is the moment that the flight recorder shows, and null in the live view.
-        if (lab.past.cursor === null) return lab.deselect();
+      case 'back': {
+        const isLive = lab.past.cursor === null;
+        if (isLive) return lab.deselect();
         lab.past.returnToLive();
         return true;
+      }
       case 'undoMove': // The canvas handles it.
       case null:
         return false;
@@ -105,10 +108,10 @@ export class LabKeys {
         break;
       case 'tab': {
         // `event.code` is e.g. `Digit3` for the third tab.
-        const id = dock.showNth(Number(event.code.slice('Digit'.length)));
-        if (id === null) return false;
+        const tabId = dock.showNth(Number(event.code.slice('Digit'.length)));
+        if (tabId === null) return false;
         lab.resize({ dockShown: true });
-        tabToFocus = id;
+        tabToFocus = tabId;
         break;
       }
       case null:

@@ -40,7 +40,7 @@
   <ol class="join" aria-label={words.run.join.title(node)}>
     {#each stages as stage (stage.id)}
       <li class={stage.state} title={describeStage(stage)}>
-        {#if stage.state === 'none'}<Glyph kind="none" size={14} name={describeStage(stage)} />
+        {#if stage.state === 'none'}<Glyph kind="none" size={14} ariaLabel={describeStage(stage)} />
         {:else}<Mark kind={markByState[stage.state]} size={14} name={describeStage(stage)} />{/if}
         <span class="name">{stage.title}</span>
         <span class="time">{formatStageTime(stage)}</span>

@@ -1,4 +1,4 @@
-/** The switches and routers with their connections. */
+/** The switches and routers of an OVN network, each drawn as a box, and the connections between them. */
 export interface Graph {
   readonly boxes: readonly {
     readonly id: string;
@@ -11,13 +11,13 @@ export interface Graph {
     readonly ports: readonly GraphPort[];
   }[];
   readonly connections: readonly {
-    /** Ids of boxes. */
+    /** `from` and `to` are the ids of the two boxes. */
     readonly from: string;
     readonly to: string;
     readonly fromPort: string;
     readonly toPort: string;
     readonly addresses: readonly string[];
-    /** The node of its gateway, if it is a distributed gateway port. */
+    /** If one end is a distributed gateway port, the node on which that port is active. */
     readonly gateway: string | null;
     /** E.g. `edge-db disabled`, `no gateway`. */
     readonly faults: readonly string[];
@@ -50,7 +50,7 @@ export interface LogicalNetwork {
 
 /** The server from which a database is read. */
 export interface NetworkSource {
-  /** False: the rows are the last known ones, and may be out of date. */
+  /** Whether the server responds. If not, the rows are the last known ones, and may be out of date. */
   readonly answers: boolean;
   /** Null before any server has responded. */
   readonly node: string | null;
@@ -58,7 +58,7 @@ export interface NetworkSource {
   readonly socket: string;
 }
 
-/** A chassis, and the node of the lab that it is. */
+/** A chassis, and the node of the lab on which it runs. */
 export interface ChassisPlace {
   readonly chassis: string;
   /** Null if no node has registered a chassis of this name. */
@@ -71,23 +71,28 @@ export interface ChassisPlace {
 export interface LogicalSwitch {
   readonly id: string;
   readonly name: string;
-  /** The name that its owner has given it in Neutron or Kubernetes. */
+  /** The switch's name in Neutron or Kubernetes, if one of them has created it. */
   readonly alias?: string;
-  /** From `other_config:subnet`, otherwise those of the router ports that it is connected to, e.g. `10.1.0.0/24`. */
+  /**
+   * E.g. `10.1.0.0/24`. They come from `other_config:subnet`, or else from the router ports that are connected to the
+   * switch.
+   */
   readonly subnets: readonly string[];
   readonly ports: readonly SwitchPort[];
   /**
-   * Ids of its own ACLs and of those of each port group with a port on it: OVN applies both to the whole switch.
-   * Highest priority first.
+   * The ids of the ACLs that apply to the switch, highest priority first. They include the ACLs of every port group
+   * that has a port on this switch.
    */
   readonly acls: readonly string[];
-  /** Ids, including those of its groups of load balancers. */
+  /** The ids of its load balancers, including those that it gets from load balancer groups. */
   readonly loadBalancers: readonly string[];
 }
 
 /**
- * `down`: it is bound, but ovn-controller has not installed its flows. `node-down`: both databases still say that it is
- * bound, but its node does not run. `unknown`: the Southbound does not respond.
+ * The state of a switch port.
+ * - `down`: the port is bound, but ovn-controller has not installed its flows.
+ * - `node-down`: the databases still say that the port is bound, but its node is not running.
+ * - `unknown`: the Southbound does not respond.
  */
 export type PortState = 'up' | 'down' | 'node-down' | 'unbound' | 'disabled' | 'unknown';
 
@@ -95,11 +100,11 @@ export type PortState = 'up' | 'down' | 'node-down' | 'unbound' | 'disabled' | '
 export interface SwitchPort {
   readonly id: string;
   readonly name: string;
-  /** The name that its owner has given it in Neutron or Kubernetes. */
+  /** The port's name in Neutron or Kubernetes, if one of them has created it. */
   readonly alias?: string;
   /** As in OVN: empty for the port of a workload, otherwise e.g. `router`, `localnet`. */
   readonly type: string;
-  /** As written, e.g. `02:00:00:00:00:01 10.0.0.1`, `dynamic`, `router`, `unknown`. */
+  /** The column's entries, unparsed, e.g. `02:00:00:00:00:01 10.0.0.1`, `dynamic`, `router`, `unknown`. */
   readonly addresses: readonly string[];
   /** The first MAC address in `addresses`, or the dynamic one. */
   readonly mac: string | null;
@@ -109,7 +114,7 @@ export interface SwitchPort {
   readonly options: Readonly<Record<string, string>>;
   /** Name of the router port or switch port that it is connected to. That port may not exist. */
   readonly peer: string | null;
-  /** For a child of a trunk: the name of the port through which it sends, and its VLAN there. */
+  /** Set if the port sends through a trunk: the name of the parent port, and this port's VLAN tag there. */
   readonly trunk?: { readonly parent: string; readonly tag: number };
   readonly boundTo: ChassisPlace | null;
   /** Null for an enabled port that no single chassis binds, e.g. of the type `router` or `localnet`. */
@@ -120,18 +125,18 @@ export interface SwitchPort {
 export interface LogicalRouter {
   readonly id: string;
   readonly name: string;
-  /** The name that its owner has given it in Neutron or Kubernetes. */
+  /** The router's name in Neutron or Kubernetes, if one of them has created it. */
   readonly alias?: string;
   readonly enabled: boolean;
   /** Set for a gateway router, which exists on one chassis only (`options:chassis`). */
   readonly pinnedTo: ChassisPlace | null;
   readonly ports: readonly RouterPort[];
-  /** The connected ones first, then the static ones by prefix. */
+  /** The connected routes first, then the static routes by prefix. */
   readonly routes: readonly Route[];
   /** Highest priority first. */
   readonly policies: readonly RouterPolicy[];
   readonly nat: readonly NatRule[];
-  /** Ids, including those of its groups of load balancers. */
+  /** The ids of its load balancers, including those that it gets from load balancer groups. */
   readonly loadBalancers: readonly string[];
 }
 
@@ -143,12 +148,16 @@ export interface RouterPort {
   readonly mac: string;
   /** Addresses with prefix length, e.g. `10.1.0.1/24`. */
   readonly networks: readonly string[];
-  /** Name of the port of another router that it is connected to. A connection to a switch is in `peer` of its port. */
+  /**
+   * The name of the other port, if this port is connected directly to another router. A connection to a switch is only
+   * recorded in the switch port's `peer`.
+   */
   readonly peer: string | null;
   /** Its gateway chassis or HA chassis, highest priority first. Empty unless it is a distributed gateway port. */
   readonly gateways: readonly GatewayChassis[];
   /**
-   * The chassis that has claimed the gateway. If its node dies, it stays listed here until another chassis takes over.
+   * The chassis on which this gateway port is active. After its node has died, it is still named here until another
+   * chassis takes over.
    */
   readonly activeOn: ChassisPlace | null;
 }
@@ -157,8 +166,8 @@ export interface RouterPort {
 export interface GatewayChassis extends ChassisPlace {
   readonly priority: number;
   /**
-   * `up` if any other chassis has a working BFD session with this one. Null if no responding chassis has a session with
-   * it.
+   * `up` if any other chassis has a working BFD (liveness) session with this one. Null if no responding chassis has
+   * such a session at all.
    */
   readonly bfd: 'up' | 'down' | null;
 }
@@ -172,9 +181,9 @@ export interface Route {
   /** An address, or `discard`. Null if there is none. */
   readonly nextHop: string | null;
   readonly port: string | null;
-  /** `policy` is `src-ip`: the prefix matches the source of a packet. */
+  /** Whether the prefix is matched against a packet's source instead of its destination (OVN's `policy=src-ip`). */
   readonly bySource: boolean;
-  /** Empty for the main table. */
+  /** The name of the route table. Empty for the main table. */
   readonly table: string;
 }
 
@@ -209,7 +218,7 @@ export interface Acl {
   readonly priority: number;
   /** Lower tiers are evaluated first. */
   readonly tier: number;
-  /** A `from-lport` ACL with `options:apply-after-lb`. It is evaluated after all others of that direction. */
+  /** True for a `from-lport` ACL with `options:apply-after-lb`. Such ACLs are evaluated after the load balancers. */
   readonly afterLb: boolean;
   readonly match: string;
   /** `allow`, `allow-related`, `allow-stateless`, `drop`, `reject`, `pass` */
@@ -237,10 +246,10 @@ export interface AddressSet {
 export interface LoadBalancer {
   readonly id: string;
   readonly name: string;
-  /** The name that its owner has given it in Neutron or Kubernetes. */
+  /** The load balancer's name in Neutron or Kubernetes, if one of them has created it. */
   readonly alias?: string;
   /** `tcp`, `udp`, `sctp`. It only matters for a virtual address with a port. */
   readonly protocol: string;
-  /** As written, e.g. `10.96.0.10:80` with the backends `10.1.0.11:8080` and `10.1.0.12:8080`. */
+  /** The virtual addresses, e.g. `10.96.0.10:80` with the backends `10.1.0.11:8080` and `10.1.0.12:8080`. */
   readonly vips: readonly { readonly vip: string; readonly backends: readonly string[] }[];
 }

@@ -16,6 +16,7 @@ export interface DoOptions {
   /** The values of `--set`, each as `key=value`. */
   readonly set: readonly string[];
   readonly yes?: true;
+  /** Leave the lab as it is if the action fails. */
   readonly keep?: true;
 }
 
@@ -28,50 +29,49 @@ export interface DoOptions {
 export async function doAction(
   cli: CliContext,
   lab: string,
-  action: string | undefined,
+  actionId: string | undefined,
   nodeArg: string | undefined,
   options: DoOptions,
 ): Promise<number | void> {
   await requireEngine(cli);
   const actions = await listLabActions(cli, lab);
-  if (action === undefined) return printResult(cli, 'actions', actions, () => formatActionList(lab, actions));
-  const actionInfo = actions.find(({ id }) => id === action);
-  if (actionInfo === undefined) throw createUnknownActionError(lab, action, actions);
-  // For a lab-wide action the node argument is passed on unresolved, because the backend refuses any node.
+  if (actionId === undefined) return printResult(cli, 'actions', actions, () => formatActionList(lab, actions));
+  const actionInfo = actions.find(({ id }) => id === actionId);
+  if (actionInfo === undefined) throw createUnknownActionError(lab, actionId, actions);
+  // A lab-wide action takes no node. The argument is passed on as it is, so that the backend refuses it.
   const node = actionInfo.on === 'lab' ? nodeArg : await resolveNodeArgument(cli, lab, nodeArg);
   const settings = Object.fromEntries(options.set.map((text) => parseSettingOption(text)));
-  const request = { lab, action, ...(node === undefined ? {} : { node }), settings };
-  // An action with `forAll` runs on each node in turn if no node is named.
-  const runsOnAllNodes = actionInfo.forAll !== undefined && node === undefined;
-  // For an action with `warns`, the backend checks whether running it now is risky.
+  const request = { lab, action: actionId, ...(node === undefined ? {} : { node }), settings };
+  const canRunOnAllNodes = actionInfo.forAll !== undefined;
+  const runsOnAllNodes = canRunOnAllNodes && node === undefined;
+  const { warns: mayHaveCaution, loses: dataLossText } = actionInfo;
   const caution =
-    actionInfo.warns && !runsOnAllNodes ? (await cli.client.call('action.caution', request, cli.signal)).caution : null;
+    mayHaveCaution && !runsOnAllNodes ? (await cli.client.call('action.caution', request, cli.signal)).caution : null;
   if (caution !== null) printNote(cli, `warning: ${caution}`);
   const targetText = runsOnAllNodes ? 'all nodes' : (node ?? null);
-  // `loses` is a sentence about the data that the action loses. It is absent if the action loses none.
-  const question = `${actionTitle(actionInfo, targetText)}? ${actionInfo.loses ?? ''}`.trimEnd();
-  if (actionInfo.loses !== undefined) await requireConsent(cli, options, question, 'Nothing was changed.');
+  const question = `${actionTitle(actionInfo, targetText)}? ${dataLossText ?? ''}`.trimEnd();
+  if (dataLossText !== undefined) await requireConsent(cli, options, question, 'Nothing was changed.');
   // Repairing a server starts it, so it can bring back an old primary just as a restart can.
   if (actionInfo.repairs === 'server' && node !== undefined) await warnOfSecondPrimary(cli, 'restart', lab, [node]);
   const { runId } = await cli.client.call('lab.action', request);
   if (runsOnAllNodes) return followExperiment(cli, runId);
   const run = await followRun(cli, runId, { keep: options.keep === true, lines: false });
   printResult(cli, 'do', run, () => formatTranscript(run));
-  if (action === recoverQuorumId) printNote(cli, `Next: \`quorate member replace ${lab} NODE\` for each lost node.`);
+  if (actionId === recoverQuorumId) printNote(cli, `Next: \`quorate member replace ${lab} NODE\` for each lost node.`);
 }
 
 /** Returns the actions of a lab's recipe. @throws LabError 'input/unknown' | 'source/unreadable' */
 export async function listLabActions(cli: CliContext, lab: string): Promise<readonly ActionInfo[]> {
-  const { card, problem = '' } = await cli.client.call('lab.recipe', { lab });
-  if (card === null) throw new LabError('source/unreadable', problem);
-  return card.actions;
+  const { card: recipeInfo, problem = '' } = await cli.client.call('lab.recipe', { lab });
+  if (recipeInfo === null) throw new LabError('source/unreadable', problem);
+  return recipeInfo.actions;
 }
 
-function createUnknownActionError(lab: string, action: string, actions: readonly ActionInfo[]): LabError {
+function createUnknownActionError(lab: string, actionId: string, actions: readonly ActionInfo[]): LabError {
   const actionIds = actions.map(({ id }) => id);
-  const suggestion = didYouMean(action, actionIds);
+  const suggestion = didYouMean(actionId, actionIds);
   const availability = actionIds.length === 0 ? 'its recipe has none' : `available: ${actionIds.join(', ')}`;
-  return new LabError('input/unknown', `There is no action "${action}" for ${lab}; ${availability}.`, {
+  return new LabError('input/unknown', `There is no action "${actionId}" for ${lab}; ${availability}.`, {
     field: actionField,
     fix: suggestion === null ? `\`quorate do ${lab}\` describes each of them` : `\`quorate do ${lab} ${suggestion}\``,
   });
@@ -85,8 +85,8 @@ function formatActionList(lab: string, actions: readonly ActionInfo[]): string[]
     ...(index === 0 ? [] : ['']),
     group,
     ...actions
-      .filter((action) => action.group === group)
-      .flatMap((action) => formatActionHelp(action).map((line) => `  ${line}`)),
+      .filter((actionInfo) => actionInfo.group === group)
+      .flatMap((actionInfo) => formatActionHelp(actionInfo).map((line) => `  ${line}`)),
   ]);
 }
 
@@ -97,8 +97,8 @@ function formatActionList(lab: string, actions: readonly ActionInfo[]): string[]
 function formatTranscript(run: RunView): string[] {
   return run.steps.flatMap((step) => [
     `# ${step.title}${step.note === '' ? '' : `: ${step.note}`}`,
-    ...step.commands.flatMap(({ on, line, output }) => [
-      `${on}$ ${line}`,
+    ...step.commands.flatMap(({ on: runsOn, line, output }) => [
+      `${runsOn}$ ${line}`,
       ...(output === '' ? [] : output.trimEnd().split('\n')),
     ]),
   ]);

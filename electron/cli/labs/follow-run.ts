@@ -41,9 +41,9 @@ export async function followRun(
   // The error that made the run fail. It is remembered here because the view of an undone run has only the errors of
   // the undo.
   let failureCause: WireError | undefined;
-  const sendDecision = (call: 'run.cancel' | 'run.keep' | 'run.undo', onError: (error: unknown) => void) => {
+  const sendDecision = (method: 'run.cancel' | 'run.keep' | 'run.undo', onError: (error: unknown) => void) => {
     hasDecided = true;
-    cli.client.call(call, { runId }).catch(onError);
+    cli.client.call(method, { runId }).catch(onError);
   };
   const run = await new Promise<RunView>((resolve, reject) => {
     let unsubscribe = () => undefined as void;
@@ -62,8 +62,8 @@ export async function followRun(
       (view) => {
         if (view.state === 'failed') failureCause ??= view.error;
         reporter(view, failureCause);
-        // A run can be `failed` even after the decision, e.g. if its undo has failed too. No second decision is sent,
-        // so stop following it.
+        // If the run is `failed` after the decision, e.g. because its undo has failed too, there is nothing more to
+        // wait for.
         if (isOver(view) || (view.state === 'failed' && hasDecided)) stopFollowing(() => resolve(view));
         else if (view.state === 'failed') sendDecision(options.keep ? 'run.keep' : 'run.undo', reject);
       },
@@ -75,19 +75,18 @@ export async function followRun(
   if (run.state === 'done') return run;
   options.failed?.(run);
   const error = run.error ?? failureCause;
-  if (error) throw fromWireError(hasRemovedLogs(run, error) ? { fix: howToKeepLogs, ...error } : error);
+  if (error) throw fromWireError(didUndoRemoveLogs(run, error) ? { fix: howToKeepLogs, ...error } : error);
   throw new LabError(
     'cancelled',
     run.state === 'kept' ? `Cancelled; ${run.lab} was kept as it is.` : describeCancellation(run),
   );
 }
 
-/**
- * Describes the state after a cancelled run. `drill.left` is a message that is set if a drill could not remove the
- * canary's rows.
- */
-const describeCancellation = ({ kind, drill }: RunView): string =>
-  drill?.left == null ? cancellationMessages[kind] : `Cancelled; the broken node was brought back. ${drill.left}`;
+function describeCancellation({ kind, drill }: RunView): string {
+  const leftoverRowsMessage = drill?.left ?? null;
+  if (leftoverRowsMessage === null) return cancellationMessages[kind];
+  return `Cancelled; the broken node was brought back. ${leftoverRowsMessage}`;
+}
 
 /** The message after a cancellation, for each kind of run. Only what the run itself created is removed. */
 const cancellationMessages: Readonly<Record<RunKind, string>> = {
@@ -121,9 +120,9 @@ function createProgressReporter(cli: CliContext): Reporter {
       for (const line of formatStep(step, formatStepPosition(run, index))) printNote(cli, line);
     }
     const runningIndex = run.steps.findIndex((step) => step.state === 'running');
-    const step = run.steps[runningIndex];
-    if (!step) return;
-    const line = `… ${formatStepPosition(run, runningIndex)} ${step.title}${step.note === '' ? '' : `: ${step.note}`}`;
+    const runningStep = run.steps[runningIndex];
+    if (!runningStep) return;
+    const line = `… ${formatStepPosition(run, runningIndex)} ${runningStep.title}${runningStep.note === '' ? '' : `: ${runningStep.note}`}`;
     setStatusLine(cli.stderr, line);
   };
 }
@@ -146,9 +145,9 @@ const stateSymbols: Readonly<Record<string, string>> = {
  */
 function formatStep(step: StepView, position: string): string[] {
   const seconds = step.startedAt === null || step.endedAt === null ? null : (step.endedAt - step.startedAt) / 1000;
-  const time = seconds === null ? '' : `  ${seconds.toFixed(1)} s`;
+  const durationText = seconds === null ? '' : `  ${seconds.toFixed(1)} s`;
   const remark = step.state === 'done' && step.note !== '' ? `: ${step.note}` : '';
-  const lines = [`${stateSymbols[step.state] ?? ' '} ${position} ${step.title}${time}${remark}`];
+  const lines = [`${stateSymbols[step.state] ?? ' '} ${position} ${step.title}${durationText}${remark}`];
   if (step.state !== 'failed') return lines;
   for (const command of step.commands.filter((candidate) => candidate.state === 'failed')) {
     lines.push(`    ${command.on}$ ${command.line}`);
@@ -162,24 +161,31 @@ function formatStep(step: StepView, position: string): string[] {
 function createJsonLinesReporter(cli: CliContext): Reporter {
   const reportedStates = new Map<string, StepView['state']>();
   let previousState: RunView['state'] | null = null;
-  const write = (run: RunView, action: string, at: number | null, attributes: LabEvent['attributes']) => {
+  const writeEvent = (run: RunView, action: string, at: number | null, attributes: LabEvent['attributes']) => {
     const timestamp = new Date(at ?? Date.now()).toISOString();
     const event: LabEvent = { timestamp, type: 'run', action, actor_id: run.id, actor_name: run.title, attributes };
     cli.write(`${formatJsonOutput('event', event)}\n`);
   };
   return (run, failureCause) => {
-    if (previousState === null) write(run, 'start', run.startedAt, { lab: run.lab, kind: toPublicRunKind(run.kind) });
+    const isFirstView = previousState === null;
+    if (isFirstView) writeEvent(run, 'start', run.startedAt, { lab: run.lab, kind: toPublicRunKind(run.kind) });
     for (const step of run.steps) {
       if (reportedStates.get(step.id) === step.state || step.state === 'todo') continue;
       reportedStates.set(step.id, step.state);
       const { id, title, on, note: remark } = step;
       const at = step.state === 'running' ? step.startedAt : step.endedAt;
-      write(run, 'step', at, { step: id, title, on, state: step.state, ...(remark === '' ? {} : { note: remark }) });
+      writeEvent(run, 'step', at, {
+        step: id,
+        title,
+        on,
+        state: step.state,
+        ...(remark === '' ? {} : { note: remark }),
+      });
     }
     if (run.state !== previousState && isOver(run)) {
       const error = run.error ?? failureCause;
       const errorAttributes: LabEvent['attributes'] = error ? { error: error.code, message: error.message } : {};
-      write(run, 'end', run.endedAt, { lab: run.lab, state: run.state, ...errorAttributes });
+      writeEvent(run, 'end', run.endedAt, { lab: run.lab, state: run.state, ...errorAttributes });
     }
     previousState = run.state;
   };
@@ -189,7 +195,7 @@ function createJsonLinesReporter(cli: CliContext): Reporter {
  * Whether a deploy failed in a command or a wait, and was then undone. The undo removed the nodes, and with them the
  * logs that could explain the failure.
  */
-const hasRemovedLogs = ({ kind, state }: RunView, { code }: WireError): boolean =>
+const didUndoRemoveLogs = ({ kind, state }: RunView, { code }: WireError): boolean =>
   kind === 'deploy' && state === 'undone' && ['command/failed', 'command/timeout', 'step/timeout'].includes(code);
 
 const howToKeepLogs = 'With `--keep`, a deploy that fails leaves its nodes and their logs.';

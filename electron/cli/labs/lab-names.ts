@@ -4,19 +4,16 @@ import { withFallback } from '../../lib/with-timeout.ts';
 import type { EngineCliContext } from '../cli.ts';
 import { createDraftWriter, canShowDrafts } from '../draft-lines.ts';
 
-/** How long to wait for the names. After that, `quorate list` continues without showing them first. */
+/** How long to wait for the names. After that, `quorate list` shows no draft. */
 const namesTimeoutMs = 500;
 
-/**
- * Shows the names of the labs on a terminal as a provisional first column of `quorate list`, while the backend is still
- * loading.
- */
+/** While the backend is still loading, shows a draft of `quorate list` on a terminal, with only the labs' names. */
 export async function showLabNamesDraft({
-  engine,
+  engine: engines,
   stdout,
 }: Pick<EngineCliContext, 'engine' | 'stdout'>): Promise<void> {
   if (!canShowDrafts(stdout)) return;
-  const names = await withFallback(readLabNames(engine), namesTimeoutMs, [], { ref: false });
+  const names = await withFallback(readLabNames(engines), namesTimeoutMs, [], { ref: false });
   if (names.length > 0) createDraftWriter(stdout)(['NAME', ...names]);
 }
 
@@ -25,7 +22,8 @@ async function readLabNames(engines: EngineCliContext['engine']): Promise<readon
   try {
     // Check only the default engine: `engines.health()` would also wait for the engines of earlier labs, which can be
     // on other machines.
-    await (await engines.getByTarget()).health();
+    const defaultEngine = await engines.getByTarget();
+    await defaultEngine.health();
     const networks = await engines.networks.list();
     return [...new Set(networks.map(({ lab }) => lab))].toSorted(compareNames);
   } catch (error) {

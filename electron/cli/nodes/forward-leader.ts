@@ -4,7 +4,7 @@ import { selectForwardedDatabase, findForwardedLeader } from './forward-target.t
 import type { NodePipes } from './node-pipes.ts';
 import { resetConnection } from './piped-connection.ts';
 
-/** How long a new connection waits for a leader. MicroOVN's elections take 16 s. */
+/** How long a new connection waits for a leader. It has to cover MicroOVN's elections, which take 16 s. */
 const leaderTimeoutMs = 30_000;
 
 /** Routes the clients of one forwarded port to the node that leads its database. */
@@ -19,9 +19,8 @@ export interface LeaderRoute {
 
 /**
  * Creates the route for `quorate forward LAB leader PORT`, which follows the leader across failovers. Resolves when the
- * current leader can be reached, or is known to be unreachable. The input's `word` is the role as typed, e.g.
- * `primary`.
- * @param pipes the tunnels to the nodes
+ * current leader can be reached, or is known to be unreachable. `roleName` is the role as typed, e.g. `primary`.
+ * @param pipes carry the clients' connections to the nodes
  * @param onRefused called with a message for each client that timed out waiting for a leader
  * @throws LabError 'input/*'
  */
@@ -31,21 +30,22 @@ export async function followLeader(
   pipes: NodePipes,
   onRefused: (message: string) => void,
 ): Promise<LeaderRoute> {
-  const inspected = await cli.client.call('lab.inspect', { lab, usage: false }, cli.signal);
-  const database = selectForwardedDatabase(inspected, roleName, port);
+  const initialView = await cli.client.call('lab.inspect', { lab, usage: false }, cli.signal);
+  const database = selectForwardedDatabase(initialView, roleName, port);
   const waitingClients = new Map<Socket, NodeJS.Timeout>();
   const connectedClients = new Set<Socket>();
-  let leader = findForwardedLeader(inspected, database);
-  /** The node to which the open connections go. It is unchanged during an election, while `leader` is null. */
-  let connectedNode: string | null = null;
+  let leader = findForwardedLeader(initialView, database);
+  /** The last known leader, to which the open connections go. Unlike `leader`, it is not null during an election. */
+  let lastLeader: string | null = null;
 
   const stopWaiting = (client: Socket) => {
     clearTimeout(waitingClients.get(client));
     waitingClients.delete(client);
   };
-  // Connects the waiting clients if the leader is reachable. `findObstacle` returns why a node is not, or null.
   const connectWaitingClients = () => {
-    if (leader === null || pipes.findObstacle(leader) !== null) return;
+    if (leader === null) return;
+    const isLeaderReachable = pipes.findObstacle(leader) === null;
+    if (!isLeaderReachable) return;
     for (const client of waitingClients.keys()) {
       stopWaiting(client);
       connectedClients.add(client);
@@ -53,16 +53,16 @@ export async function followLeader(
     }
   };
   const onClientTimeout = (client: Socket) => {
-    const why = leader === null ? 'No node leads.' : pipes.findObstacle(leader);
-    onRefused(`A connection to port ${port} was reset after ${leaderTimeoutMs / 1000} s without a leader. ${why}`);
+    const reason = leader === null ? 'No node leads.' : pipes.findObstacle(leader);
+    onRefused(`A connection to port ${port} was reset after ${leaderTimeoutMs / 1000} s without a leader. ${reason}`);
     stopWaiting(client);
     resetConnection(client);
   };
   // Called with the leader in each view of the lab. After a failover, the clients of the old leader are reset.
   const onLeader = (node: string | null) => {
     leader = node;
-    if (node !== null && node !== connectedNode) {
-      connectedNode = node;
+    if (node !== null && node !== lastLeader) {
+      lastLeader = node;
       printNote(cli, `${node} leads.`);
       for (const client of connectedClients) resetConnection(client);
       void pipes.open(node);

@@ -8,29 +8,34 @@ import type { Observations } from '../observers/observer.ts';
 import { joinAdvice } from '../observers/quorum-warnings.ts';
 import { noRole } from '../../../shared/model/members.ts';
 
-/**
- * How long after its start a node may still be joining, possibly driven by another process. A join takes a few seconds.
- */
+/** How long after its start a node may still be joining. A join takes a few seconds. */
 const joinGraceMs = 10_000;
 
 /**
- * Returns the names of the cluster's members, or null while the deciding source does not respond.
- * - If the product has a list of members, that list decides. Nodes that may be members (`possibleMembers`) count too.
- * - Otherwise the members are those of its databases, plus `clients` (nodes without a database server, e.g. a chassis)
- *   and `otherMembers` (members that no list of voters has, e.g. a learner).
+ * Returns the names of the cluster's members, or null while they are unknown.
+ * - If the product has a member list, that list decides. Nodes that may be members count too.
+ * - Otherwise the members are the databases' voters, the nodes that need no database server (e.g. a chassis), and the
+ *   members that no list of voters names (e.g. a learner).
  */
 export function findMemberNodes(observations: Observations): ReadonlySet<string> | null {
-  const { members = [], databases, clients = [], otherMembers = [], possibleMembers = [] } = observations;
-  if (members.some((member) => member.answers))
-    return new Set([...members.filter(({ role }) => role !== noRole).map(({ name }) => name), ...possibleMembers]);
+  const {
+    members: memberList = [],
+    databases,
+    clients: nodesWithoutServer = [],
+    otherMembers: unlistedMembers = [],
+    possibleMembers = [],
+  } = observations;
+  const isMemberListCurrent = memberList.some((member) => member.answers);
+  if (isMemberListCurrent)
+    return new Set([...memberList.filter(({ role }) => role !== noRole).map(({ name }) => name), ...possibleMembers]);
   // If every server responds and none has a replica, there are no members.
   const allReplicas = databases.flatMap(({ replicas }) => replicas);
   if (allReplicas.length > 0 && allReplicas.every(({ kind, answers }) => answers && kind === 'none')) return new Set();
   const quorums = databases.map(getQuorum);
-  const hasUnresponsiveMemberList = members.length > 0;
+  const hasStaleMemberList = memberList.length > 0;
   const areQuorumsUnknown = quorums.length === 0 || quorums.some((quorum) => quorum.state === 'unknown');
-  if (hasUnresponsiveMemberList || areQuorumsUnknown) return null;
-  return new Set([...quorums.flatMap((quorum) => quorum.members), ...clients, ...otherMembers]);
+  if (hasStaleMemberList || areQuorumsUnknown) return null;
+  return new Set([...quorums.flatMap((quorum) => quorum.members), ...nodesWithoutServer, ...unlistedMembers]);
 }
 
 /**
@@ -38,16 +43,16 @@ export function findMemberNodes(observations: Observations): ReadonlySet<string>
  * names when they form a cluster by hand.
  */
 export function findNonMembers(nodes: readonly FoundNode[], observations: Observations | null): ReadonlySet<string> {
-  const members = observations === null ? null : findMemberNodes(observations);
-  if (observations === null || members === null) return new Set();
-  const isListed = (node: FoundNode) =>
+  const memberNames = observations === null ? null : findMemberNodes(observations);
+  if (observations === null || memberNames === null) return new Set();
+  const isInMemberList = (node: FoundNode) =>
     (observations.members ?? []).some(
       (member) =>
         (member.node ?? member.name) === node.node ||
         [...getLabelledAddresses(node).values()].some((address) => member.address.startsWith(`${address}:`)),
     );
   const nonMembers = nodes.filter(
-    (node) => getAuxiliaryRole(node.labels) === null && !members.has(node.node) && !isListed(node),
+    (node) => getAuxiliaryRole(node.labels) === null && !memberNames.has(node.node) && !isInMemberList(node),
   );
   return new Set(nonMembers.map(({ node }) => node));
 }
@@ -63,16 +68,16 @@ export function nonMemberWarnings(
   observations: Observations,
   now: Millis,
 ): readonly Warning[] {
-  const members = findMemberNodes(observations);
-  if (members === null || members.size === 0) return [];
+  const memberNames = findMemberNodes(observations);
+  if (memberNames === null || memberNames.size === 0) return [];
   const listedOrWarned = new Set([
     ...(observations.members ?? []).map(({ name }) => name),
     ...observations.warnings.flatMap(({ code, node }) => (isNonMemberCode(code) ? (node ?? []) : [])),
   ]);
   return nodes
-    .filter(({ node }) => !members.has(node) && !listedOrWarned.has(node))
-    .filter(({ state, since, labels }) => {
-      return state === 'running' && getAuxiliaryRole(labels) === null && now - (since ?? 0) >= joinGraceMs;
+    .filter(({ node }) => !memberNames.has(node) && !listedOrWarned.has(node))
+    .filter(({ state, since: startedAt, labels }) => {
+      return state === 'running' && getAuxiliaryRole(labels) === null && now - (startedAt ?? 0) >= joinGraceMs;
     })
     .map(({ node }) => ({
       code: 'node/not-a-member',

@@ -19,7 +19,10 @@ type NetworkResponse = NetworkInspectInfo & { readonly Links?: readonly LinkStat
 const duplicateTimeoutMs = 3_000;
 /** How long to retry a call that is refused because two networks have the same name. */
 const ambiguityTimeoutMs = 6_000;
-/** How long to wait for programs in a node to remove the address of a network that it was just detached from. */
+/**
+ * How long to retry attaching a node that still has a route to the network. The route goes once the node's programs
+ * have removed their addresses on it.
+ */
 const routeTimeoutMs = 10_000;
 /** The delay between two attempts. */
 const retryDelayMs = 50;
@@ -27,7 +30,7 @@ const retryDelayMs = 50;
 /** Creates a bridge network for a lab. @throws LabError 'engine/subnet-taken' | 'engine/conflict' */
 export async function createNetwork(
   api: DockerApi,
-  kind: 'docker' | 'podman',
+  engineKind: 'docker' | 'podman',
   spec: NetworkSpec,
   signal: AbortSignal,
 ): Promise<FoundNetwork> {
@@ -42,7 +45,7 @@ export async function createNetwork(
         Driver: 'bridge',
         Internal: spec.internal,
         IPAM: { Driver: 'default', Config: [{ Subnet: spec.subnet }] },
-        Options: buildBridgeOptions(spec, kind),
+        Options: buildBridgeOptions(spec, engineKind),
         Labels: labels,
       }),
   );
@@ -52,9 +55,9 @@ export async function createNetwork(
 }
 
 /**
- * Resolves the race in which two simultaneous calls make Docker 20.10 create two networks with the same name, despite
- * CheckDuplicate. The caller whose network has the higher id removes its network and fails. The other caller waits for
- * that. If the duplicate is still there at the deadline, the waiting caller removes its own network instead.
+ * Docker 20.10 can create two networks with the same name for two simultaneous calls, despite `CheckDuplicate`. The
+ * caller whose network has the higher id then removes its network and fails, and the other caller waits for that. If
+ * the duplicate is still there at the deadline, the waiting caller also removes its own network and fails.
  * @throws LabError 'engine/conflict'
  */
 async function removeIfDuplicate(api: DockerApi, { id, lab, name }: FoundNetwork): Promise<void> {
@@ -85,7 +88,7 @@ export async function retryWhileErrorMatches<T>(
     try {
       return await request();
     } catch (error) {
-      if (!hasDetail(error, pattern) || Date.now() > deadlineAt) throw error;
+      if (!engineMessageMatches(error, pattern) || Date.now() > deadlineAt) throw error;
     }
     await setTimeout(retryDelayMs);
   }
@@ -96,7 +99,7 @@ export async function removeNetwork(api: DockerApi, name: string): Promise<void>
   try {
     await removeByNameOrId(api, name);
   } catch (error) {
-    if (!hasDetail(error, /ambiguous/i)) throw error;
+    if (!engineMessageMatches(error, /ambiguous/i)) throw error;
     // There are two networks with this name, because the process that created the duplicate was killed before it could
     // remove it.
     const duplicates = (await listNetworks(api)).filter((network) => network.name === name);
@@ -104,15 +107,15 @@ export async function removeNetwork(api: DockerApi, name: string): Promise<void>
   }
 }
 
-async function removeByNameOrId(api: DockerApi, name: string): Promise<void> {
+async function removeByNameOrId(api: DockerApi, nameOrId: string): Promise<void> {
   try {
-    await api.withClient({ purpose: `remove the network ${name}`, acceptedStatuses: [404] }, (docker) =>
-      docker.getNetwork(encodeURIComponent(name)).remove(),
+    await api.withClient({ purpose: `remove the network ${nameOrId}`, acceptedStatuses: [404] }, (docker) =>
+      docker.getNetwork(encodeURIComponent(nameOrId)).remove(),
     );
   } catch (error) {
-    // For a network with endpoints, Docker responds with 403 and Podman with 500.
+    // Match the message, because the status for a network in use differs: 403 on Docker, 500 on Podman.
     if (error instanceof LabError && /active endpoints|being used|in use/i.test(error.detail ?? '')) {
-      throw new LabError('engine/conflict', `Nodes are still attached to the network ${name}.`, {
+      throw new LabError('engine/conflict', `Nodes are still attached to the network ${nameOrId}.`, {
         cause: error,
         fix: 'Remove the containers that use it. If there are none, Docker has miscounted them: restart Docker, then repeat this.',
         ...(error.detail === undefined ? {} : { detail: error.detail }),
@@ -167,7 +170,7 @@ export async function connectContainer(api: DockerApi, id: string, network: stri
       );
     await retryWhileErrorMatches(/conflicts with existing route/i, routeTimeoutMs, () => retryWhileAmbiguous(attach));
   } catch (error) {
-    if (!hasDetail(error, /already exists in network|already (connected|attached)|is already/i)) throw error;
+    if (!engineMessageMatches(error, /already exists in network|already (connected|attached)|is already/i)) throw error;
   }
 }
 
@@ -178,10 +181,10 @@ export async function disconnectContainer(api: DockerApi, id: string, network: s
       docker.getNetwork(encodeURIComponent(network)).disconnect({ Container: id, Force: false }),
     );
   } catch (error) {
-    if (!hasDetail(error, /is not connected to/i)) throw error;
+    if (!engineMessageMatches(error, /is not connected to/i)) throw error;
   }
 }
 
-function hasDetail(error: unknown, pattern: RegExp): boolean {
+function engineMessageMatches(error: unknown, pattern: RegExp): boolean {
   return error instanceof LabError && pattern.test(error.detail ?? '');
 }

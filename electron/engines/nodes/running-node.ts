@@ -7,28 +7,31 @@ import { createUnknownLabError, unknownNode } from '../../lib/unknown-errors.ts'
 /**
  * Works out why a command ended without an exit code, and returns the matching error. Its node may still be running,
  * since Quorate's agent or the connection can fail on their own.
- * @param during e.g. `during the copy`
+ * @param whenText e.g. `during the copy`
  */
 export async function explainLostCommand(
   engine: LabListing,
   { lab, node, id }: FoundNode,
-  during: string,
+  whenText: string,
 ): Promise<LabError> {
-  // `missing` has a message for each engine that could not be listed.
-  const { nodes, missing } = await engine.list(lab).catch(() => ({ nodes: [], missing: ['no response'] }));
+  const { nodes, missing: listingErrors } = await engine
+    .list(lab)
+    .catch(() => ({ nodes: [], missing: ['no response'] }));
   const state = nodes.find((candidate) => candidate.id === id)?.state;
-  if (state === undefined && missing.length > 0)
-    return new LabError('engine/unreachable', `The engine of ${node} stopped responding ${during}.`);
-  if (state === undefined || state === 'stopped') return new LabError('node/not-running', `${node} stopped ${during}.`);
-  return new LabError('command/failed', `The connection to ${node} broke ${during}. The node is still ${state}.`, {
+  if (state === undefined && listingErrors.length > 0)
+    return new LabError('engine/unreachable', `The engine of ${node} stopped responding ${whenText}.`);
+  if (state === undefined || state === 'stopped')
+    return new LabError('node/not-running', `${node} stopped ${whenText}.`);
+  return new LabError('command/failed', `The connection to ${node} broke ${whenText}. The node is still ${state}.`, {
     fix: 'Try again. If it happens again, check whether the node is out of memory.',
   });
 }
 
 /** Lists the nodes of a lab in any state. The result is never empty. @throws LabError 'input/unknown' | 'engine/*' */
 export async function requireLabNodes(engine: LabListing, lab: string): Promise<readonly FoundNode[]> {
-  const { nodes, missing } = await engine.list(lab);
-  if (nodes.length === 0 && missing.length > 0) throw new LabError('engine/unreachable', missing.join('\n'));
+  const { nodes, missing: listingErrors } = await engine.list(lab);
+  if (nodes.length === 0 && listingErrors.length > 0)
+    throw new LabError('engine/unreachable', listingErrors.join('\n'));
   if (nodes.length === 0) throw createUnknownLabError(lab);
   return nodes;
 }

@@ -44,7 +44,7 @@ export class ConditionWaiter {
   /**
    * Waits until `isMet` returns true.
    * @throws LabError 'step/timeout' with the message from `describeUnmet`, 'cancelled', or the error passed to
-   *   {@link end}
+   *   {@link abortAll}
    */
   async waitUntil(
     { signal }: Cancellable,
@@ -70,6 +70,7 @@ export class ConditionWaiter {
       wasMet = await isMet();
       return wasMet || Date.now() >= deadlineAt;
     };
+    // The inner wait never times out, so it needs no message.
     await this.waitUntil(task, Infinity, () => '', isMetOrTimedOut);
     return wasMet;
   }
@@ -79,8 +80,7 @@ export class ConditionWaiter {
    * @throws LabError 'step/timeout' with the message of the last failure, 'cancelled'
    */
   async retry<T>(task: Cancellable, timeoutMs: number, work: () => Promise<T>): Promise<T> {
-    // Holds the one successful result. It is an array because the result itself may be undefined.
-    const results: T[] = [];
+    let result: T | undefined;
     let lastFailure = '';
     await this.waitUntil(
       task,
@@ -88,15 +88,16 @@ export class ConditionWaiter {
       () => lastFailure,
       async () => {
         try {
-          results.push(await work());
+          result = await work();
+          return true;
         } catch (error) {
           if (!(error instanceof LabError)) throw error;
           lastFailure = error.message;
+          return false;
         }
-        return results.length > 0;
       },
     );
-    return results[0] as T;
+    return result as T;
   }
 
   #waitForChange(signal: AbortSignal): Promise<void> {

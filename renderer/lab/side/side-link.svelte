@@ -14,32 +14,32 @@
    */
   interface Props {
     view: LabView;
-    link: TunnelView;
+    tunnel: TunnelView;
   }
-  let { view, link }: Props = $props();
+  let { view, tunnel }: Props = $props();
 
   const lab = getLab();
   const words = labWords.side;
-  function getUnderlayAddress(name: string): string {
-    const underlay = view.networks.find((one) => one.role === 'underlay')?.name;
-    const node = view.nodes.find((one) => one.name === name);
-    return node?.addresses.find((one) => one.network === underlay)?.address ?? '';
+  function getUnderlayAddress(nodeName: string): string {
+    const underlayName = view.networks.find(({ role }) => role === 'underlay')?.name;
+    const node = view.nodes.find(({ name }) => name === nodeName);
+    return node?.addresses.find(({ network }) => network === underlayName)?.address ?? '';
   }
 </script>
 
-<PanelHead title={labWords.lab.tunnelEnds(link.from, link.to)} onClose={() => lab.deselect()} />
+<PanelHead title={labWords.lab.tunnelEnds(tunnel.from, tunnel.to)} onClose={() => lab.deselect()} />
 <Section title={words.tunnel} note={words.tested}>
   <Facts
     facts={[
-      { name: words.type, value: link.type, plain: true },
-      { name: words.state, value: link.state, plain: true },
-      { name: link.from, value: getUnderlayAddress(link.from) },
-      { name: link.to, value: getUnderlayAddress(link.to) },
+      { name: words.type, value: tunnel.type, plain: true },
+      { name: words.state, value: tunnel.state, plain: true },
+      { name: tunnel.from, value: getUnderlayAddress(tunnel.from) },
+      { name: tunnel.to, value: getUnderlayAddress(tunnel.to) },
     ]}
   />
-  <p class="sub">{words.link[link.state]}</p>
+  <p class="sub">{words.link[tunnel.state]}</p>
 </Section>
-<LinkPanel from={link.from} to={link.to} />
+<LinkPanel from={tunnel.from} to={tunnel.to} />
 
 <style>
   p {

@@ -10,7 +10,9 @@
   let { onDrop }: Props = $props();
 
   const lab = getLab();
-  let dropTarget = $state.raw<{ readonly node: string; readonly runs: boolean; readonly box: DOMRect } | null>(null);
+  let dropTarget = $state.raw<{ readonly node: string; readonly isRunning: boolean; readonly box: DOMRect } | null>(
+    null,
+  );
 
   /**
    * If files are dragged over a node's card, returns that node, and claims the event by preventing its default. The
@@ -21,33 +23,34 @@
     const node = card?.dataset['node'];
     if (!isFileDrag(event) || card === null || node === undefined) return null;
     event.preventDefault();
-    const runs = lab.liveView?.nodes.some(({ name, state }) => name === node && state === 'running') === true;
-    if (event.dataTransfer !== null) event.dataTransfer.dropEffect = runs ? 'copy' : 'none';
-    return { node, runs, box: card.getBoundingClientRect() };
+    const isRunning = lab.liveView?.nodes.some(({ name, state }) => name === node && state === 'running') === true;
+    if (event.dataTransfer !== null) event.dataTransfer.dropEffect = isRunning ? 'copy' : 'none';
+    return { node, isRunning, box: card.getBoundingClientRect() };
   }
 
-  function ondrop(event: DragEvent): void {
+  function handleDrop(event: DragEvent): void {
     const target = claimEvent(event);
     dropTarget = null;
-    if (target?.runs === true && event.dataTransfer !== null) onDrop(target.node, listDroppedFiles(event.dataTransfer));
+    if (target?.isRunning === true && event.dataTransfer !== null)
+      onDrop(target.node, listDroppedFiles(event.dataTransfer));
   }
 </script>
 
 <svelte:document
   ondragover={(event) => (dropTarget = claimEvent(event))}
   ondragleave={() => (dropTarget = null)}
-  {ondrop}
+  ondrop={handleDrop}
 />
 
 {#if dropTarget !== null}
-  {@const { node, runs, box } = dropTarget}
+  {@const { node, isRunning, box } = dropTarget}
   <div
     class="target"
-    class:runs
+    class:runs={isRunning}
     style="left:{box.left}px;top:{box.top}px;width:{box.width}px;height:{box.height}px"
     aria-hidden="true"
   >
-    <span>{runs ? labWords.upload.dropOn(node) : labWords.upload.notRunning(node)}</span>
+    <span>{isRunning ? labWords.upload.dropOn(node) : labWords.upload.notRunning(node)}</span>
   </div>
 {/if}
 

@@ -14,8 +14,6 @@
   /**
    * The dialog that copies files from the user's computer into a folder on a node. It shows the progress, and asks
    * before replacing existing files.
-   * The upload's stages are `asking` (waiting for the user), `listing` (reading dropped folders), `sending`, and
-   * `placing` (moving the arrived files into the folder).
    */
   interface Props {
     /** The upload's state. It is read once, so another upload needs a new instance of this component. */
@@ -30,12 +28,17 @@
   const pickedNames = $derived(listPickedNames(upload.picked));
   const totalBytes = $derived(sumPickedBytes(upload.picked));
   const isCopying = $derived(upload.stage === 'sending' || upload.stage === 'placing');
-  const isRelative = $derived(!upload.folder.startsWith('/'));
+  const isWaitingForUser = $derived(upload.stage === 'asking');
+  const hasConflicts = $derived(upload.existing.length > 0);
+  // The other entries are folders.
+  const fileCount = $derived(upload.picked.filter(({ file }) => file !== null).length);
+  const isFolderRelative = $derived(!upload.folder.startsWith('/'));
   const folderError = $derived(upload.error?.field === 'folder' ? upload.error.message : undefined);
   let cancelButton = $state<HTMLButtonElement | null>(null);
   let chooseFilesButton = $state<HTMLButtonElement | null>(null);
   let folderInput = $state<HTMLInputElement | null>(null);
-  // An upload that is already `placing` cannot be cancelled, so it can finish after the dialog has closed.
+  // While an upload moves the arrived files into the folder (`placing`), it cannot be cancelled. So it can finish after
+  // the dialog has closed.
   let isOpen = true;
 
   onDestroy(() => {
@@ -47,7 +50,7 @@
    * Runs the upload. An error becomes a toast if the dialog has closed. An error about the folder focuses its field.
    */
   async function copy(): Promise<void> {
-    if (pickedNames.length === 0 || isRelative || upload.stage !== 'asking') return;
+    if (pickedNames.length === 0 || isFolderRelative || !isWaitingForUser) return;
     // Move the focus to Cancel, so that a second Enter does not replace files.
     cancelButton?.focus();
     if (await upload.copy()) {
@@ -57,8 +60,8 @@
     else if (folderError !== undefined) await tick().then(() => folderInput?.focus());
   }
 
-  const choose = (what: 'files' | 'folder') =>
-    void pickFiles(what).then((picked) => upload.setFiles(Promise.resolve(picked)));
+  const choose = (kind: 'files' | 'folder') =>
+    void pickFiles(kind).then((picked) => upload.setFiles(Promise.resolve(picked)));
 </script>
 
 <Dialog
@@ -66,15 +69,15 @@
   title={words.title(upload.node)}
   width={520}
   {onClose}
-  focus={() => (upload.stage === 'asking' && pickedNames.length === 0 ? chooseFilesButton : folderInput)}
+  focus={() => (isWaitingForUser && pickedNames.length === 0 ? chooseFilesButton : folderInput)}
 >
   <form
     id="upload"
     novalidate
     onsubmit={(event) => {
       event.preventDefault();
-      // Only the button below replaces files.
-      if (upload.existing.length === 0) void copy();
+      // Only the Replace button replaces files.
+      if (!hasConflicts) void copy();
     }}
   >
     <div class="files" role="group" aria-label={words.files}>
@@ -85,7 +88,7 @@
           {:else if pickedNames.length === 0}<span class="sub">{words.none}</span>
           {:else}{words.names(pickedNames)}
             <span class="dim">
-              {words.size(upload.picked.filter(({ file }) => file !== null).length, totalBytes)}
+              {words.size(fileCount, totalBytes)}
             </span>{/if}
         </p>
         <div class="row">
@@ -96,7 +99,7 @@
         </div>
       </div>
     </div>
-    <Field title={words.folder} help={words.folderHelp} error={isRelative ? words.relative : folderError}>
+    <Field title={words.folder} help={words.folderHelp} error={isFolderRelative ? words.relative : folderError}>
       {#snippet control({ id, describedBy, invalid })}
         <input
           {id}
@@ -125,7 +128,7 @@
       <Notice kind="danger" urgent title={upload.error.message} text={upload.error.fix ?? ''}>
         {#if upload.error.detail}<pre class="listing">{upload.error.detail}</pre>{/if}
       </Notice>
-    {:else if upload.existing.length > 0}
+    {:else if hasConflicts}
       <Notice kind="warn" urgent title={words.exist(upload.existing.length, upload.folder)} text={words.replacing}>
         <p class="mono existing">{upload.existing.join('\n')}</p>
       </Notice>
@@ -135,7 +138,7 @@
     <Button bind:element={cancelButton} onclick={onClose}>
       {upload.stage === 'placing' ? pageWords.common.close : pageWords.common.cancel}
     </Button>
-    {#if upload.existing.length > 0}
+    {#if hasConflicts}
       <!-- Ignore the second click of a double-click, which was meant for the Copy button that was here before. -->
       <Button
         kind="danger-primary"
@@ -151,7 +154,7 @@
         kind="primary"
         type="submit"
         form="upload"
-        disabled={pickedNames.length === 0 || isRelative}
+        disabled={pickedNames.length === 0 || isFolderRelative}
         busy={isCopying}
       >
         {words.go}

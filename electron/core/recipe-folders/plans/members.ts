@@ -12,7 +12,7 @@ import { getFolderNodeAddress, buildNodeListVariables } from '../run-script.ts';
 export interface StepMembers {
   /** All members, for the variables `$addresses` and `$members`. */
   readonly all: readonly string[];
-  /** The members in which commands can run, the healthiest first. */
+  /** The members in which commands can run, because they are running and connected. The healthiest comes first. */
   readonly usable: readonly string[];
   /** The leader of the main database, or null while there is none. */
   readonly leader: string | null;
@@ -29,36 +29,37 @@ export const findMainDatabaseView = (file: RecipeFile, view: LabView | null): Da
   view?.databases.find(({ id }) => id === getMainDatabase(file).id);
 
 /**
- * Finds the single leader of the main database or, in a leaderless group, any server that accepts writes. Returns null
- * if there is none.
+ * Finds the single leader of the main database or, if that database is leaderless, any server that accepts writes.
+ * Returns null if there is none.
  */
 export function findMainLeader(file: RecipeFile, view: LabView | null): string | null {
-  const main = findMainDatabaseView(file, view);
-  return view === null || main === undefined ? null : findWritingNode(view, main);
+  const mainDatabase = findMainDatabaseView(file, view);
+  return view === null || mainDatabase === undefined ? null : findWritingNode(view, mainDatabase);
 }
 
 /** Lists the followers that can be promoted, the one with the newest data first. */
 export function listFollowersByIndex(database: DatabaseView): readonly string[] {
-  const getIndex = (node: string) => findReplica(database, node)?.index ?? 0;
-  return listFailoverReadyNodes(database).toSorted((a, b) => getIndex(b) - getIndex(a));
+  const getLogIndex = (node: string) => findReplica(database, node)?.index ?? 0;
+  return listFailoverReadyNodes(database).toSorted((a, b) => getLogIndex(b) - getLogIndex(a));
 }
 
 /**
- * Returns the members of a lab's cluster: the nodes that have been started, have finished their setup, and are not
- * `outside` (removed from) the cluster. The usable members are running and connected.
+ * Returns the members of a lab's cluster: the nodes that have been started, have finished their setup, and have not
+ * been removed from the cluster.
  */
 export function getStepMembers(file: RecipeFile, view: LabView | null): StepMembers {
-  const nodes = (view?.nodes ?? []).filter(
-    ({ state, outside, unfinished }) => state !== 'created' && outside !== true && unfinished !== true,
+  const memberNodes = (view?.nodes ?? []).filter(
+    ({ state, outside: isOutsideCluster, unfinished: hasUnfinishedSetup }) =>
+      state !== 'created' && isOutsideCluster !== true && hasUnfinishedSetup !== true,
   );
   const countBrokenReplicas = (node: string) =>
-    view?.databases.filter((one) => !isReplicaWorking(findReplica(one, node))).length ?? 0;
-  const running = nodes.filter(({ state, cut }) => state === 'running' && !cut).map(({ name }) => name);
+    view?.databases.filter((database) => !isReplicaWorking(findReplica(database, node))).length ?? 0;
+  const reachableNames = memberNodes.filter(({ state, cut }) => state === 'running' && !cut).map(({ name }) => name);
   return {
-    all: nodes.map(({ name }) => name),
+    all: memberNodes.map(({ name }) => name),
     usable: sortByConnectivity(
       view,
-      running.toSorted((a, b) => countBrokenReplicas(a) - countBrokenReplicas(b)),
+      reachableNames.toSorted((a, b) => countBrokenReplicas(a) - countBrokenReplicas(b)),
     ),
     leader: findMainLeader(file, view),
   };
@@ -73,8 +74,8 @@ export const withMember = (members: StepMembers, node: string): StepMembers => (
 
 /** Returns the members with this node removed. */
 export const withoutMember = ({ all, usable, leader }: StepMembers, node: string): StepMembers => ({
-  all: all.filter((one) => one !== node),
-  usable: usable.filter((one) => one !== node),
+  all: all.filter((member) => member !== node),
+  usable: usable.filter((member) => member !== node),
   leader: leader === node ? null : leader,
 });
 

@@ -7,33 +7,33 @@ import type { ReplicaComparer, DataLoss } from './replica-comparer.ts';
 import { findWritesMissingFromAll } from './erasing.ts';
 import { findPromotionLosses, wasPrimary } from './promotion.ts';
 
-type Stop = GuardedChangeOfKind<'stop'>;
+type StopChange = GuardedChangeOfKind<'stop'>;
 
 const hasExited = ({ kind }: Replica) => kind === 'gone' || kind === 'stopped';
 
 /**
- * Returns the data that would be lost by shutting down servers whose writes are only in memory. For each stopping
- * replica that may have the newest writes:
+ * Returns the data that would be lost by stopping servers whose writes are only in memory. For each stopping replica
+ * that may have the newest writes:
  * 1. Skip the replica if it is empty, or has stored its writes on disk.
  * 2. Otherwise check whether the survivors (the replicas that keep running) have those writes.
  *
- * Only the first replica with a loss is reported. A quorum-based database loses nothing.
+ * Only the first replica with a loss is reported. A database with elections loses nothing.
  */
 export async function findStopLosses(
   operator: Operator,
-  change: Stop,
+  change: StopChange,
   comparer: ReplicaComparer,
 ): Promise<readonly DataLoss[]> {
   const { database } = change;
   if (hasVotes(database)) return [];
   for (const replica of await listNewestReplicas(operator, change, comparer)) {
     if (replica.answers && (await comparer.isEmpty?.(operator, database, replica.node)) === true) continue;
-    const unsaved = await findMemoryOnlyData(operator, database, replica, comparer);
-    if (unsaved === null) continue;
+    const memoryOnlyData = await findMemoryOnlyData(operator, database, replica, comparer);
+    if (memoryOnlyData === null) continue;
     const losses = await findLossesOnSurvivors(operator, change, replica, comparer);
-    // Null means that no survivor responds, so everything in memory is lost.
-    if (losses === null) return [unsaved];
-    if (losses.length > 0) return [unsaved, ...losses];
+    const hasNoSurvivors = losses === null;
+    if (hasNoSurvivors) return [memoryOnlyData];
+    if (losses.length > 0) return [memoryOnlyData, ...losses];
   }
   return [];
 }
@@ -44,20 +44,21 @@ export async function findStopLosses(
  */
 async function listNewestReplicas(
   operator: Operator,
-  { database, nodes }: Stop,
+  { database, nodes: stoppingNodes }: StopChange,
   comparer: ReplicaComparer,
 ): Promise<readonly Replica[]> {
   const { leaders } = getTally(database);
-  const stopping = database.replicas.filter(
-    (one) => nodes.includes(one.node) && one.kind !== 'none' && !hasExited(one),
+  const stoppingReplicas = database.replicas.filter(
+    (replica) => stoppingNodes.includes(replica.node) && replica.kind !== 'none' && !hasExited(replica),
   );
-  if (leaders.length > 0) return stopping.filter(({ node }) => leaders.includes(node));
+  if (leaders.length > 0) return stoppingReplicas.filter(({ node }) => leaders.includes(node));
   const exitedPrimaries = database.replicas.filter((replica) => hasExited(replica) && wasPrimary(database, replica));
   for (const { node } of exitedPrimaries) {
-    const hasWritesOnDisk = (await comparer.explainEmptyStart?.(operator, database, node)) == null;
+    const emptyStartReason = (await comparer.explainEmptyStart?.(operator, database, node)) ?? null;
+    const hasWritesOnDisk = emptyStartReason === null;
     if (hasWritesOnDisk) return [];
   }
-  return stopping;
+  return stoppingReplicas;
 }
 
 /** Returns the writes that a server only has in memory, or null if it has stored them on disk. */
@@ -81,32 +82,44 @@ async function findMemoryOnlyData(
  * Returns the writes of a stopping replica that the survivors lack. The cases:
  * - No survivor responds: returns null.
  * - The stopping replica does not respond: it only counts as a loss if it was the primary.
- * - It is the primary, and a failover manager (`promotedBy`) will replace it: returns the losses of that promotion.
+ * - It is the primary, and a failover manager will replace it: returns the losses of that promotion.
  * - Otherwise, nothing is lost if any survivor has all its writes.
  */
 async function findLossesOnSurvivors(
   operator: Operator,
-  { database, nodes }: Stop,
+  { database, nodes: stoppingNodes }: StopChange,
   replica: Replica,
   comparer: ReplicaComparer,
 ): Promise<readonly DataLoss[] | null> {
-  // `leads` is null if the role of a replica is unknown.
-  const survivors = database.replicas.filter((one) => !nodes.includes(one.node) && one.answers && one.leads !== null);
+  const hasKnownRole = ({ leads }: Replica) => leads !== null;
+  const survivors = database.replicas.filter(
+    (other) => !stoppingNodes.includes(other.node) && other.answers && hasKnownRole(other),
+  );
   if (survivors.length === 0) return null;
   if (!replica.answers) {
-    const what = `It does not respond, so it is unknown which of its writes the others lack`;
-    return wasPrimary(database, replica) ? [{ description: what, advice: `Bring ${replica.node} back first.` }] : [];
+    const description = `It does not respond, so it is unknown which of its writes the others lack`;
+    return wasPrimary(database, replica)
+      ? [{ description: description, advice: `Bring ${replica.node} back first.` }]
+      : [];
   }
-  const candidates = listPromotableReplicas(database).filter(({ node }) => !nodes.includes(node));
-  if (replica.leads === true && database.promotedBy !== undefined && candidates.length > 0) {
-    // A failover manager that only promotes replicas in sync cannot choose a replica that stops too. `passedOver`
-    // excludes a replica from the promotion, and gives the reason.
-    const replicas = database.replicas.map((one) =>
-      database.promotesInSync === true && nodes.includes(one.node) ? { ...one, passedOver: `${one.node} stops` } : one,
+  const candidates = listPromotableReplicas(database).filter(({ node }) => !stoppingNodes.includes(node));
+  const hasFailoverManager = database.promotedBy !== undefined;
+  if (replica.leads === true && hasFailoverManager && candidates.length > 0) {
+    // A failover manager that only promotes replicas in sync cannot choose one that stops too, so mark those as
+    // `passedOver`.
+    const replicas = database.replicas.map((other) =>
+      database.promotesInSync === true && stoppingNodes.includes(other.node)
+        ? { ...other, passedOver: `${other.node} stops` }
+        : other,
     );
     return findPromotionLosses(operator, { does: 'promote', database: { ...database, replicas } }, comparer);
   }
   const survivorNodes = survivors.map(({ node }) => node);
-  const what = await findWritesMissingFromAll(operator, { database, source: replica.node }, survivorNodes, comparer);
-  return what === null ? [] : [{ description: what, advice: 'Or repair the replication.' }];
+  const description = await findWritesMissingFromAll(
+    operator,
+    { database, source: replica.node },
+    survivorNodes,
+    comparer,
+  );
+  return description === null ? [] : [{ description: description, advice: 'Or repair the replication.' }];
 }

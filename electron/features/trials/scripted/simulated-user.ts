@@ -10,7 +10,8 @@ import type { LabView } from '../../../../shared/model/lab.ts';
 import { getIdleHeadline } from '../checks/prediction.ts';
 
 /**
- * Returns the remedies that the app offers beside the headline, best first. A green lab only has those of its warnings.
+ * Returns the remedies that the app offers beside the headline, best first. If the headline is green, these are just
+ * the lab's general repairs, e.g. for its warnings.
  */
 export function listOfferedRepairs(view: LabView, recipe: RecipeInfo): readonly Remedy[] {
   const verdict = getIdleHeadline(view);
@@ -36,9 +37,9 @@ export class SimulatedUser {
    * @param mayForce whether the user retries with `force` when the guard refuses because data would be lost
    */
   static async create(lab: TestedLab, mayForce = false): Promise<SimulatedUser> {
-    const { card, problem } = await lab.client.call('lab.recipe', { lab: lab.name });
-    if (card === null) throw new LabError('internal', problem ?? `${lab.name} has no recipe.`);
-    return new SimulatedUser(lab, card, mayForce);
+    const { card: recipeInfo, problem } = await lab.client.call('lab.recipe', { lab: lab.name });
+    if (recipeInfo === null) throw new LabError('internal', problem ?? `${lab.name} has no recipe.`);
+    return new SimulatedUser(lab, recipeInfo, mayForce);
   }
 
   get offeredRemedies(): readonly Remedy[] {
@@ -57,7 +58,7 @@ export class SimulatedUser {
     }
   }
 
-  /** Makes the RPC calls for a remedy. `perform` is for calls that start a run, and waits for that run to end. */
+  /** Makes the RPC calls for a remedy, and waits for any run that they start. */
   #apply(remedy: Remedy, { force }: { readonly force: boolean }): Promise<unknown> {
     const testedLab = this.lab;
     const { client, name: lab } = testedLab;
@@ -77,7 +78,7 @@ export class SimulatedUser {
         return testedLab.perform(() => client.call('lab.action', input));
       }
       case 'type': {
-        // Run the command as in a user's shell, without the strict mode of a recipe's scripts.
+        // The remedy is a command to type. Run it as in a user's shell, without the strict mode of a recipe's scripts.
         const script = { text: `set +eu +o pipefail\n${remedy.command}`, user: null, kind: 'node' } as const;
         return testedLab.change(() =>
           runScriptOrThrow(testedLab, remedy.node ?? testedLab.members[0] ?? '', remedy.command, script),
@@ -89,9 +90,9 @@ export class SimulatedUser {
         return testedLab.perform(() => client.call('member.add', { lab }));
       case 'remove-member':
       case 'replace-member': {
-        const call = remedy.do === 'remove-member' ? 'member.remove' : 'member.replace';
+        const method = remedy.do === 'remove-member' ? 'member.remove' : 'member.replace';
         return testedLab.perform(() =>
-          client.call(call, { lab, node: remedy.node, force: force || remedy.force === true }),
+          client.call(method, { lab, node: remedy.node, force: force || remedy.force === true }),
         );
       }
       case 'heal':

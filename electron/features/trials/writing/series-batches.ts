@@ -5,26 +5,25 @@ import type { TestConnection, ServerEndpoint, TestClient } from '../../../core/r
 const writesPerSeries = 50;
 
 /**
- * Spreads the writes of one Keep writing client over many series (named groups of rows). A test client can only remove
- * whole series, so this lets old rows be removed while the client continues. Writes are numbered: 0 to 49 go to the
- * series `NAME.0`, 50 to 99 to `NAME.1`, and so on. A server only accepts a write if it has the series' *mark*, the row
- * that registers the series.
+ * Spreads the writes of one Keep writing client over many series. A test client can only remove whole series, so this
+ * lets old rows be removed while the client continues. Writes 0 to 49 go to the series `NAME.0`, 50 to 99 to `NAME.1`,
+ * and so on. A server only accepts a write if its series is registered there, by a special row.
  */
 export class SeriesBatches {
   /**
    * By write number: the node whose server acknowledged the write, until {@link takeServer} fetches it. Null if the
    * client used an address that moves between nodes.
    */
-  readonly #servers = new Map<number, string | null>();
-  #newestWrite = 0;
-  /** Whether any mark was written. The first mark also lets a script create its table. */
-  #hasMarked = false;
+  readonly #serverByWrite = new Map<number, string | null>();
+  #newestWriteNumber = 0;
+  /** The first registration also lets a script create its table. */
+  #hasRegisteredAny = false;
   #isClosed = false;
   readonly #pendingRequests = new Set<Promise<unknown>>();
-  /** The most recent refusal by a server: its message, and the number of the refused write. */
+  /** The most recent write that a server has refused, with the server's message. */
   refusal: { readonly n: number; readonly message: string } | null = null;
 
-  /** @param mayMark returns false once the rows may have been removed, so that no mark is written again */
+  /** @param mayRegisterAgain returns false once the rows may have been removed, so that they are not created again */
   constructor(
     private readonly name: string,
     private readonly mayMark: () => boolean,
@@ -32,50 +31,52 @@ export class SeriesBatches {
 
   /** The series of the newest write. */
   get current(): string {
-    return this.getSeries(this.#newestWrite);
+    return this.getSeries(this.#newestWriteNumber);
   }
 
   /** The series after the current one. */
   get next(): string {
-    return this.getSeries(this.#newestWrite + writesPerSeries);
+    return this.getSeries(this.#newestWriteNumber + writesPerSeries);
   }
 
-  getSeries(n: number): string {
-    return `${this.name}.${Math.floor(n / writesPerSeries)}`;
+  getSeries(writeNumber: number): string {
+    return `${this.name}.${Math.floor(writeNumber / writesPerSeries)}`;
   }
 
-  /** Returns the series from the one that contains write `n` to the current one. */
-  listSeriesSince(n: number): readonly string[] {
-    const first = Math.floor(Math.min(n, this.#newestWrite) / writesPerSeries);
-    const length = Math.floor(this.#newestWrite / writesPerSeries) - first + 1;
-    return Array.from({ length }, (_, index) => this.getSeries((first + index) * writesPerSeries));
+  /** Returns the series from the one that contains this write to the current one. */
+  listSeriesSince(writeNumber: number): readonly string[] {
+    const firstSeriesIndex = Math.floor(Math.min(writeNumber, this.#newestWriteNumber) / writesPerSeries);
+    const length = Math.floor(this.#newestWriteNumber / writesPerSeries) - firstSeriesIndex + 1;
+    return Array.from({ length }, (_, index) => this.getSeries((firstSeriesIndex + index) * writesPerSeries));
   }
 
-  /** Returns the node whose server accepted write `n`, and forgets it, so it can only be called once for each write. */
-  takeServer(n: number): string | null {
-    const server = this.#servers.get(n) ?? null;
-    this.#servers.delete(n);
+  /**
+   * Returns the node whose server accepted this write, and forgets it, so it can only be called once for each write.
+   */
+  takeServer(writeNumber: number): string | null {
+    const server = this.#serverByWrite.get(writeNumber) ?? null;
+    this.#serverByWrite.delete(writeNumber);
     return server;
   }
 
   /** Wraps a client so that each write goes to the series for its number, whichever series the caller names. */
   wrapClient(client: TestClient): TestClient {
     const wrapConnection = (remote: ServerEndpoint, connection: TestConnection): TestConnection => ({
-      mark: (series) => this.#trackRequest(() => this.#mark(connection, series)),
-      read: (series, n) => connection.read(series, n),
+      mark: (series) => this.#trackRequest(() => this.#registerSeries(connection, series)),
+      read: (series, writeNumber) => connection.read(series, writeNumber),
       list: () => connection.list(),
       cleanUp: (series) => connection.cleanUp(series),
       close: () => connection.close(),
-      write: async (_series, n) => {
-        this.#newestWrite = Math.max(this.#newestWrite, n);
+      write: async (_series, writeNumber) => {
+        this.#newestWriteNumber = Math.max(this.#newestWriteNumber, writeNumber);
         try {
-          await this.#trackRequest(() => this.#write(connection, n));
+          await this.#trackRequest(() => this.#write(connection, writeNumber));
         } catch (error) {
           const isRefusal = error instanceof LabError && error.code === 'source/unreadable';
-          if (isRefusal) this.refusal = { n, message: error.message };
+          if (isRefusal) this.refusal = { n: writeNumber, message: error.message };
           throw error;
         }
-        this.#servers.set(n, remote.node);
+        this.#serverByWrite.set(writeNumber, remote.node);
         return true;
       },
     });
@@ -94,24 +95,24 @@ export class SeriesBatches {
   /** Sends a request, and remembers it until it ends, so that {@link close} can wait for it. */
   #trackRequest(request: () => Promise<void>): Promise<void> {
     if (this.#isClosed) return Promise.reject(new LabError('source/silent', 'The client has ended.'));
-    const sent = request().finally(() => this.#pendingRequests.delete(sent));
-    this.#pendingRequests.add(sent);
-    return sent;
+    const pendingRequest = request().finally(() => this.#pendingRequests.delete(pendingRequest));
+    this.#pendingRequests.add(pendingRequest);
+    return pendingRequest;
   }
 
-  async #mark(connection: TestConnection, series: string): Promise<void> {
+  async #registerSeries(connection: TestConnection, series: string): Promise<void> {
     await connection.mark(series);
-    this.#hasMarked = true;
+    this.#hasRegisteredAny = true;
   }
 
-  async #write(connection: TestConnection, n: number): Promise<void> {
-    const series = this.getSeries(n);
-    if (!this.#hasMarked) await this.#mark(connection, series);
-    if (await connection.write(series, n)) return;
-    // The server lacks the mark of this series, so write the mark and try again.
+  async #write(connection: TestConnection, writeNumber: number): Promise<void> {
+    const series = this.getSeries(writeNumber);
+    if (!this.#hasRegisteredAny) await this.#registerSeries(connection, series);
+    if (await connection.write(series, writeNumber)) return;
+    // `write` has returned false, because the series is not registered on this server.
     if (this.mayMark()) {
       await connection.mark(series);
-      if (await connection.write(series, n)) return;
+      if (await connection.write(series, writeNumber)) return;
     }
     throw new LabError('source/unreadable', 'The mark of the client is missing.');
   }

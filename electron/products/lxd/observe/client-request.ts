@@ -10,9 +10,9 @@ import { stripSocketPath } from '../../../engines/nodes/byte-stream.ts';
 import { unverifiedTlsOptions } from '../../../lib/unverified-tls.ts';
 
 /**
- * The request that tests whether a write works without changing anything. The daemon runs `DELETE FROM warnings` for
- * this UUID in a transaction on the leader, which takes the write lock. No warning has the UUID, so the transaction is
- * rolled back (`warningDelete` of LXD 5.0 and Incus 6.0). Creating a profile that exists would only read.
+ * A request that tests whether writes work, but changes nothing. It deletes a warning that does not exist. For that,
+ * the daemon takes the write lock in a transaction on the leader, and then rolls back (`warningDelete` of LXD 5.0 and
+ * Incus 6.0).
  */
 const testWriteRequest = { method: 'DELETE', path: '/1.0/warnings/00000000-0000-0000-0000-000000000000' } as const;
 
@@ -20,50 +20,57 @@ const testWriteRequest = { method: 'DELETE', path: '/1.0/warnings/00000000-0000-
  * A request takes up to this many times as long as the TLS handshake, because each step of a transaction is a round
  * trip to the leader.
  */
-const roundTrips = 10;
+const maxRoundTrips = 10;
 
 /**
- * Tries a write over HTTPS as a remote `lxc` does. It authenticates with the server certificate of the client's node,
- * which the cluster trusts as that of a member.
+ * Tries a write over HTTPS as a remote `lxc` does. The client runs on a member's node, so it authenticates with that
+ * member's server certificate, which the cluster trusts.
  * @throws LabError 'source/unreadable' with the daemon's error, 'source/silent' if the daemon is not reached
  */
-export const tryLxdWrite = (attempt: Route, sources: LxdSources): Promise<void> =>
-  send(attempt, sources, testWriteRequest);
+export const tryLxdWrite = (route: Route, sources: LxdSources): Promise<void> =>
+  sendFromNode(route, sources, testWriteRequest);
 
 /**
  * Like {@link tryLxdWrite}, but with a request that the daemon serves without its database, so it only tests
  * reachability.
  */
-export const tryToReachDaemon = (attempt: Route, sources: LxdSources): Promise<void> =>
-  send(attempt, sources, { path: '/' });
+export const tryToReachDaemon = (route: Route, sources: LxdSources): Promise<void> =>
+  sendFromNode(route, sources, { path: '/' });
 
-/** The path of a request: the sockets of the client's node, the member's URL, and the timeout in milliseconds. */
+/**
+ * How a request travels: the sockets of the client's node, the URL of the target member, and the timeout in
+ * milliseconds.
+ */
 type Route = Pick<ClientAttempt, 'sockets' | 'address' | 'timeout'>;
 
 /** Reads the certificates of the client's node, connects from that node to the member, and sends one request. */
-async function send(attempt: Route, sources: LxdSources, request: Omit<DaemonRequest, 'timeoutMs'>): Promise<void> {
-  const { sockets, timeout: timeoutMs } = attempt;
-  const read = async (path: string) => {
+async function sendFromNode(
+  route: Route,
+  sources: LxdSources,
+  request: Omit<DaemonRequest, 'timeoutMs'>,
+): Promise<void> {
+  const { sockets, timeout: timeoutMs } = route;
+  const readRequiredFile = async (path: string) => {
     const content = await readNodeFile(sockets, `file:${path}`, timeoutMs);
     if (content === null) throw new LabError('source/silent', `${path} does not exist`);
     return content;
   };
-  const [cert, key, cluster] = await Promise.all([
-    read(sources.certificate),
-    read(sources.key),
-    read(sources.clusterCertificate),
+  const [cert, key, clusterCert] = await Promise.all([
+    readRequiredFile(sources.certificate),
+    readRequiredFile(sources.key),
+    readRequiredFile(sources.clusterCertificate),
   ]);
   const startedAt = performance.now();
-  const socket = await connectTls(attempt, { cert, key, cluster });
+  const socket = await connectTls(route, { cert, key, clusterCert });
   try {
     const handshakeMs = performance.now() - startedAt;
-    const timeoutSeconds = Math.round((timeoutMs + roundTrips * handshakeMs) / 1000);
+    const timeoutSeconds = Math.round((timeoutMs + maxRoundTrips * handshakeMs) / 1000);
     await requestOverConnection(() => socket, { ...request, timeoutMs: timeoutSeconds * 1000 });
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
     // "Not found" is the expected result of the test write.
     if (error.detail === '404') return;
-    // Use a fixed text, because the timeout varies and each different text would be reported as a change.
+    // Use a fixed text. The original names the timeout, which varies, so each failure would be reported as a change.
     if (error.reason === 'no-response') throw new LabError('source/silent', 'The request got no response');
     throw error;
   } finally {
@@ -71,7 +78,7 @@ async function send(attempt: Route, sources: LxdSources, request: Omit<DaemonReq
   }
 }
 
-type CertificateFiles = Readonly<Record<'cert' | 'key' | 'cluster', Buffer>>;
+type CertificateFiles = Readonly<Record<'cert' | 'key' | 'clusterCert', Buffer>>;
 
 interface TlsCredentials {
   readonly cacheKey: string;
@@ -86,13 +93,13 @@ const credentialsCache = new WeakMap<Route['sockets'], TlsCredentials>();
  * Returns the parsed TLS credentials of a node. They are cached until its files change, because parsing takes half as
  * long as a handshake.
  */
-function getCredentials(sockets: Route['sockets'], { cert, key, cluster }: CertificateFiles): TlsCredentials {
-  const cacheKey = [cert, key, cluster].join('\0');
+function getCredentials(sockets: Route['sockets'], { cert, key, clusterCert }: CertificateFiles): TlsCredentials {
+  const cacheKey = [cert, key, clusterCert].join('\0');
   const cached = credentialsCache.get(sockets);
   if (cached?.cacheKey === cacheKey) return cached;
   const credentials = {
     cacheKey,
-    clusterCertificate: new X509Certificate(cluster).raw,
+    clusterCertificate: new X509Certificate(clusterCert).raw,
     secureContext: createSecureContext({ cert, key, ...unverifiedTlsOptions }),
   };
   credentialsCache.set(sockets, credentials);
@@ -104,8 +111,8 @@ function getCredentials(sockets: Route['sockets'], { cert, key, cluster }: Certi
  */
 function connectTls({ sockets, address, timeout: timeoutMs }: Route, files: CertificateFiles): Promise<TLSSocket> {
   // This socket path makes the node open a TCP connection: `peer:tcp:HOST:PORT TIMEOUT_IN_SECONDS`.
-  const path = `peer:tcp:${address.replace('https://', '')} ${Math.ceil(timeoutMs / 1000)}`;
-  const tcpStream = sockets.stream(path);
+  const socketPath = `peer:tcp:${address.replace('https://', '')} ${Math.ceil(timeoutMs / 1000)}`;
+  const tcpStream = sockets.stream(socketPath);
   return new Promise((resolve, reject) => {
     const fail = (error: unknown, reason?: ErrorReason) => {
       stopTimer();
@@ -132,13 +139,13 @@ function connectTls({ sockets, address, timeout: timeoutMs }: Route, files: Cert
 
 /**
  * Returns the URL at which clients reach a member. A member also serves clients at its cluster address, which is used
- * if the setting names no single IPv4 address.
- * @param setting `core.https_address`, e.g. `172.28.32.11:8443`, `:8444`, `[::]` or a host name
+ * if `httpsAddress` names no single IPv4 address.
+ * @param httpsAddress the setting `core.https_address`, e.g. `172.28.32.11:8443`, `:8444`, `[::]` or a host name
  * @param clusterAddress the member's cluster address, e.g. `172.28.31.11:8443`
  * @returns null if neither has an IPv4 address
  */
-export function getClientUrl(setting: string | null, clusterAddress: string): string | null {
-  const [, host = '', port = '8443'] = /^(.*?)(?::(\d+))?$/.exec(setting ?? clusterAddress) ?? [];
+export function getClientUrl(httpsAddress: string | null, clusterAddress: string): string | null {
+  const [, host = '', port = '8443'] = /^(.*?)(?::(\d+))?$/.exec(httpsAddress ?? clusterAddress) ?? [];
   const isWildcard = ['', '0.0.0.0', '[::]'].includes(host);
   const isIpv4 = /^[\d.]+$/.test(host);
   let address = clusterAddress;

@@ -43,34 +43,31 @@ export function watchLxd(lab: ObservedLab, sources: LxdSources): ProductWatch {
   return new LxdWatch(lab, sources);
 }
 
-/**
- * Owns the sources of an LXD lab:
- * - `#daemons`: the daemon and the dqlite server of each node;
- * - `#cluster`: the member list and the global database, read through one member;
- * - `#evidence`: the certificates, disks and logs that can explain a fault;
- * - `#probe`: test writes, and connections between followers;
- * - `#unreachable`: the members that the leader cannot reach;
- * - `#stuck`: the members that vote, but whose API hangs.
- * `react` steers the sources after each change, and `current` combines their state into the lab's observations.
- */
+/** Owns the sources of an LXD lab, tells them what to poll, and combines their state into the lab's observations. */
 class LxdWatch implements ProductWatch {
+  /** The daemon and the dqlite server of each node. */
   readonly #daemons: NodeSources<DaemonSource>;
+  /** The member list and the global database, read through one member. */
   readonly #cluster: ClusterSource;
+  /** The certificates, disks and logs that can explain a fault. */
   readonly #evidence: EvidenceSource;
-  readonly #probe: MemberProbe;
-  readonly #unreachable: UnreachablePeers;
-  readonly #stuck: StuckMembers<DaemonSource>;
+  /** Tests writes, and the connections between followers. */
+  readonly #applyProbes: MemberProbe;
+  /** The members that the leader cannot reach. */
+  readonly #unreachablePeers: UnreachablePeers;
+  /** The members that vote, but whose API hangs. */
+  readonly #stuckMembers: StuckMembers<DaemonSource>;
   /**
-   * Debouncers for members that have lost their vote, and for leftovers (Raft servers that are not in the table of
-   * members). A problem that exists at the initial poll is reported at once.
+   * Debouncers for members that have lost their vote, and for leftovers: Raft servers without a row in the table of
+   * members. A problem that exists at the initial poll is reported at once.
    */
   readonly #debouncers: { readonly votes: ProblemDebouncer; readonly leftovers: ProblemDebouncer };
   /**
-   * A text that names the leader and the responsive members, with the state of each. Whenever the text changes, the
-   * cluster is polled immediately.
+   * Identifies the leader, and the responsive members with their states. Whenever it changes, the cluster is polled at
+   * once.
    */
   #lastPollKey = '';
-  readonly #leaderless = new LeaderlessTimer();
+  readonly #leaderlessTimer = new LeaderlessTimer();
 
   constructor(
     private readonly lab: ObservedLab,
@@ -86,8 +83,8 @@ class LxdWatch implements ProductWatch {
         onChange,
       }),
     );
-    this.#unreachable = lab.add(new UnreachablePeers(onChange, () => lab.links.slowestMs));
-    this.#stuck = new StuckMembers({
+    this.#unreachablePeers = lab.add(new UnreachablePeers(onChange, () => lab.links.slowestMs));
+    this.#stuckMembers = new StuckMembers({
       now,
       query: ({ sockets }, timeoutMs) => requestDaemon(sockets, sources.socket, { path: '/1.0/projects', timeoutMs }),
       onChange,
@@ -109,13 +106,13 @@ class LxdWatch implements ProductWatch {
         }),
     );
     this.#evidence = lab.add(new EvidenceSource(lab, sources, this.#daemons));
-    this.#probe = createMemberProbe(lab, sources, this.#daemons);
+    this.#applyProbes = createMemberProbe(lab, sources, this.#daemons);
   }
 
   get settled(): boolean {
     return (
       // A member that has only just reported a leader is about to be queried for the global database. So wait until it
-      // has reported the same leader twice in a row (`hasStableLeader`).
+      // has reported the same leader twice in a row.
       this.#listResponsiveMembers().every(
         ({ dqlite }) => dqlite === null || dqlite.leader === null || dqlite.hasStableLeader,
       ) &&
@@ -125,12 +122,11 @@ class LxdWatch implements ProductWatch {
   }
 
   get waiting(): boolean {
-    return this.#stuck.isInitialPollPending;
+    return this.#stuckMembers.isInitialPollPending;
   }
 
   close(): void {
-    // An empty list of members ends the polls.
-    this.#stuck.follow([]);
+    this.#stuckMembers.follow([]);
   }
 
   /**
@@ -140,14 +136,14 @@ class LxdWatch implements ProductWatch {
     const { reported, impairments } = this.#assess(this.#listServers());
     const { leader } = getQuorum(reported);
     this.#evidence.setTroubled(impairments.size > 0 || this.#debouncers.votes.waiting || this.#hasSymptoms(reported));
-    this.#leaderless.record(leader !== null, this.lab.now());
-    this.#unreachable.watch(leader === null ? null : (this.#daemons.get(leader)?.sockets ?? null));
+    this.#leaderlessTimer.record(leader !== null, this.lab.now());
+    this.#unreachablePeers.watch(leader === null ? null : (this.#daemons.get(leader)?.sockets ?? null));
     const membersWithStableLeader = this.#listResponsiveMembers().filter(
       ({ serves, dqlite }) => serves && dqlite?.hasStableLeader === true,
     );
     // While a node hangs, test whether the API of the other members is stuck too.
-    this.#stuck.follow(leader !== null && this.#listHangingNodes().length > 0 ? membersWithStableLeader : []);
-    // Each member's name gets `-` while it serves no requests, and `?` while its global database is not available.
+    const mayApisBeStuck = leader !== null && this.#listHangingNodes().length > 0;
+    this.#stuckMembers.follow(mayApisBeStuck ? membersWithStableLeader : []);
     const memberKeys = this.#listResponsiveMembers().map(
       ({ node, serves, hasGlobalDatabase }) => `${node}${serves ? '' : '-'}${hasGlobalDatabase ? '' : '?'}`,
     );
@@ -159,18 +155,14 @@ class LxdWatch implements ProductWatch {
     }
   }
 
-  /**
-   * Builds the observations of the lab. `reported` is the database as its servers report it, and `database` is the same
-   * with the impaired replicas marked. The probes, the members, the entities (instances, pools etc.) and the warnings
-   * are derived from these.
-   */
+  /** Builds the observations of the lab. */
   current(hasPersisted: HasPersisted): Observations {
     const servers = this.#listServers();
     const { reported, impairments, upgrade, database } = this.#assess(servers);
     const evidence = this.#collectEvidence(servers);
-    const probed = this.#probe(database, evidence, getQuorum(reported).leader);
+    const probeResult = this.#applyProbes(database, evidence, getQuorum(reported).leader);
     const { members, contents } = this.#cluster;
-    const rows = contents.value?.rows ?? null;
+    const tables = contents.value?.rows ?? null;
     const findNode = (address: string) => findLxdNodeByAddress(servers, address);
     const apiStatusByNode = new Map(servers.map(({ node, api }) => [node.node, api] as const));
     const servingNodes = servers.filter(({ api }) => api.answers).map(({ node }) => node.node);
@@ -179,7 +171,7 @@ class LxdWatch implements ProductWatch {
     const memberSources = {
       observed: members.observed,
       raft: leaderServerList ?? this.#listResponsiveMembers()[0]?.raft ?? [],
-      rows: rows?.nodes ?? [],
+      rows: tables?.nodes ?? [],
       waitingNodes: upgrade?.waitingNodes ?? [],
       healthyNodes: reported.replicas
         .filter(({ node, cut }) => servingNodes.includes(node) && cut !== true && !impairments.has(node))
@@ -187,18 +179,21 @@ class LxdWatch implements ProductWatch {
       nodeAt: findNode,
     };
     const entities: EntitiesView | null =
-      rows === null
+      tables === null
         ? null
         : {
             ...contents.observed,
             entities: mapEntitiesToNodes(
-              buildLxdEntities(rows, contents.value?.statuses ?? {}, this.sources.client),
-              rows.nodes,
+              buildLxdEntities(tables, contents.value?.statuses ?? {}, this.sources.client),
+              tables.nodes,
               findNode,
             ),
           };
     const { failure } = members;
-    const stuckErrors = this.#stuck.nodes.map((one) => ({ node: one.node, text: this.#stuck.getLastError(one) ?? '' }));
+    const stuckErrors = this.#stuckMembers.nodes.map((daemon) => ({
+      node: daemon.node,
+      text: this.#stuckMembers.getLastError(daemon) ?? '',
+    }));
     const warnings = buildLxdWarnings(
       {
         lab: this.lab.request.name,
@@ -213,8 +208,7 @@ class LxdWatch implements ProductWatch {
         stuck: { errors: stuckErrors, hanging: this.#listHangingNodes() },
         apiError: failure === null ? null : { node: failure.node.node, text: failure.text },
         evidence,
-        // A node in `running` gets a warning if it is not a member. In a lab that is not formed, that is no problem, so
-        // the list is empty.
+        // These nodes get a warning if they are not members. In a lab that is not formed, none should.
         running: formsCluster ? servingNodes : [],
       },
       hasPersisted,
@@ -222,11 +216,12 @@ class LxdWatch implements ProductWatch {
     // A warning about an unresponsive API replaces the warnings of the probes for that node.
     const hasApiWarning = (node: string | undefined) =>
       warnings.some(
-        (one) => one.code === 'database/api-silent' || (one.code === 'node/api-silent' && one.node === node),
+        (warning) =>
+          warning.code === 'database/api-silent' || (warning.code === 'node/api-silent' && warning.node === node),
       );
     return {
-      ...(rows === null ? {} : { config: readClusterConfig(rows.config) }),
-      databases: [probed.database],
+      ...(tables === null ? {} : { config: readClusterConfig(tables.config) }),
+      databases: [probeResult.database],
       members: (members.value ?? []).map((member) => buildLxdMemberView(member, memberSources)),
       entities,
       services: new Map(servingNodes.map((node) => [node, [this.sources.service]])),
@@ -234,7 +229,7 @@ class LxdWatch implements ProductWatch {
         servingNodes.map((node) => [node, { [this.sources.service]: this.#daemons.get(node)?.version }]),
       ),
       answers: apiStatusByNode,
-      warnings: [...warnings, ...probed.warnings.filter(({ node }) => !hasApiWarning(node))],
+      warnings: [...warnings, ...probeResult.warnings.filter(({ node }) => !hasApiWarning(node))],
     };
   }
 
@@ -258,16 +253,15 @@ class LxdWatch implements ProductWatch {
 
   /**
    * Returns the nodes that keep their connections open without responding: paused nodes, and those whose daemon hangs.
-   * A daemon is `absent` if nothing listens on its socket, which is not a hang.
    */
   #listHangingNodes(): readonly string[] {
-    const hangs = ({ node, state }: FoundNode) => {
+    const isHanging = ({ node, state }: FoundNode) => {
       const daemon = this.#daemons.get(node);
       return (
         state === 'paused' || (state === 'running' && daemon?.answers === false && !daemon.absent && !daemon.asking)
       );
     };
-    return this.lab.nodes.all.filter(hangs).map(({ node }) => node);
+    return this.lab.nodes.all.filter(isHanging).map(({ node }) => node);
   }
 
   /** Returns the daemon of a node, or null if it does not respond. */
@@ -279,12 +273,12 @@ class LxdWatch implements ProductWatch {
   /** Returns whether the API of a node responds, which requires that its daemon serves requests and does not hang. */
   #getApiStatus(node: FoundNode): Observed {
     const daemon = this.#daemons.get(node.node);
-    // The dqlite server is polled more often than the API, so it reveals a hang first. It cannot be polled on a
-    // disconnected node.
-    const hangs = daemon?.databaseAnswers === false && listDetachedAddresses(node).length === 0;
+    // The dqlite server is polled more often than the API, so it reveals a hang first. On a disconnected node it cannot
+    // be polled, so its silence means nothing there.
+    const doesDatabaseHang = daemon?.databaseAnswers === false && listDetachedAddresses(node).length === 0;
     return toObserved(this.sources.service, {
       lastAnswerAt: daemon?.servedAt ?? null,
-      answers: this.#findResponsiveDaemon(node)?.serves === true && !hangs,
+      answers: this.#findResponsiveDaemon(node)?.serves === true && !doesDatabaseHang,
       asking: this.#daemons.asking(node.node),
     });
   }
@@ -296,7 +290,7 @@ class LxdWatch implements ProductWatch {
     });
   }
 
-  /** Returns the rows of the table `nodes`, or null while they are unknown. */
+  /** Returns the rows of LXD's table of members (`nodes`), or null while they are unknown. */
   #getMemberRows(): readonly SqlResultRow[] | null {
     const { value, observed } = this.#cluster.contents;
     return observed.answers ? (value?.rows.nodes ?? null) : null;
@@ -322,28 +316,36 @@ class LxdWatch implements ProductWatch {
       const daemon = this.#daemons.get(node);
       return daemon !== undefined && !daemon.asking && !(daemon.serves && daemon.databaseAnswers);
     };
-    // LXD records its own warnings in the global database. One without a `subject` is about clock skew.
+    // LXD records its own warnings in the global database.
+    const isClockSkewWarning = (row: SqlResultRow) => row['subject'] === null;
     return (
       (state === 'lost' && !asking) ||
       this.#cluster.members.failure !== null ||
-      (this.#cluster.contents.value?.rows.warnings ?? []).some((row) => row['subject'] === null) ||
+      (this.#cluster.contents.value?.rows.warnings ?? []).some(isClockSkewWarning) ||
       this.lab.nodes.running.some(isDown)
     );
   }
 
   /** Returns the leftovers: the Raft servers that have had no row in the table of members for some time. */
-  #findLeftovers(raft: readonly RaftNode[] | null): readonly RaftNode[] {
-    const rows = this.#getMemberRows();
-    const isComplete = raft !== null && rows !== null;
-    return this.#debouncers.leftovers.round(this.lab.now(), (hasPersisted) => findLeftovers(raft, rows, hasPersisted), {
-      isComplete,
-    });
+  #findLeftovers(raftServers: readonly RaftNode[] | null): readonly RaftNode[] {
+    const memberRows = this.#getMemberRows();
+    const areInputsKnown = raftServers !== null && memberRows !== null;
+    return this.#debouncers.leftovers.round(
+      this.lab.now(),
+      (hasPersisted) => findLeftovers(raftServers, memberRows, hasPersisted),
+      {
+        isComplete: areInputsKnown,
+      },
+    );
   }
 
-  /** Builds the view of the database from all sources, and finds the impaired members and any rolling upgrade. */
+  /**
+   * Builds the view of the database, both as its servers report it and with the impaired replicas marked. Also finds
+   * any rolling upgrade.
+   */
   #assess(servers: readonly LxdServer[]): ClusterAssessment {
     const { members } = this.#cluster;
-    const since = this.#leaderless.since;
+    const since = this.#leaderlessTimer.since;
     return assessCluster({
       lab: this.lab.request.name,
       config: readClusterConfig(this.#cluster.contents.value?.rows.config ?? []),
@@ -358,7 +360,7 @@ class LxdWatch implements ProductWatch {
       servers,
       rows: this.#getMemberRows(),
       members: members.observed.answers ? members.value : null,
-      unreachableAddresses: this.#unreachable.peers,
+      unreachableAddresses: this.#unreachablePeers.peers,
       evidence: this.#collectEvidence(servers),
       folder: this.sources.globalDatabase,
       debouncer: this.#debouncers.votes,

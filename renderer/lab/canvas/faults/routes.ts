@@ -7,22 +7,18 @@ import { listCandidatePaths, type RoutingSpace, type OrthogonalPath } from './ca
 export interface LinkToRoute {
   readonly from: string;
   readonly to: string;
-  /** The text of its label. */
   readonly short: string;
 }
 
-/** The routed line of a faulty link, and the centre of its label, in world units. */
+/** The routed line of a faulty link, and the centre of its label, in the canvas's own coordinates (world units). */
 export interface FaultLineRoute<Link> {
   readonly link: Link;
   readonly points: OrthogonalPath;
-  /**
-   * The label's position, or null if there is no room. With little room, the label is only an icon (`hasText` is
-   * false).
-   */
+  /** Null if there is no room. With little room, the label is only an icon, and `hasText` is false. */
   readonly label: (WorldPoint & { readonly hasText: boolean }) | null;
 }
 
-/** Estimates the size of a label in CSS pixels, allowing for wide fonts. */
+/** Estimates the size of a label in CSS pixels, allowing for wide fonts. A label with an empty text is only an icon. */
 export const estimateFaultLabelSize = (text: string): BoxSize => ({
   width: text === '' ? 20 : 30 + text.length * 7.2,
   height: 18,
@@ -51,7 +47,7 @@ export function routeFaultLines<Link extends LinkToRoute>(
   texts: readonly WorldRect[],
 ): readonly FaultLineRoute<Link>[] {
   const occupied: OccupiedAreas = {
-    nodes: [...positions.values()].map((at) => getCentredRect(at, space.nodeSize)),
+    nodes: [...positions.values()].map((centre) => getCentredRect(centre, space.nodeSize)),
     texts: [...texts],
     lines: [],
   };
@@ -93,9 +89,9 @@ function getSegmentRects(path: OrthogonalPath, scale: number): readonly WorldRec
   );
 }
 
-function getLabelRect(at: WorldPoint, text: string, scale: number): WorldRect {
+function getLabelRect(centre: WorldPoint, text: string, scale: number): WorldRect {
   const { width, height } = estimateFaultLabelSize(text);
-  return getCentredRect(at, { width: width * scale, height: height * scale });
+  return getCentredRect(centre, { width: width * scale, height: height * scale });
 }
 
 /**
@@ -111,15 +107,18 @@ function findLabelSpot(
   const spots = listSegments(path)
     .toSorted((a, b) => getLength(b) - getLength(a))
     .flatMap(([a, b]) =>
-      [0.5, 0.35, 0.65, 0.2, 0.8].map((part) => ({ x: a.x + (b.x - a.x) * part, y: a.y + (b.y - a.y) * part })),
+      [0.5, 0.35, 0.65, 0.2, 0.8].map((fraction) => ({
+        x: a.x + (b.x - a.x) * fraction,
+        y: a.y + (b.y - a.y) * fraction,
+      })),
     );
   const arrowheads = [...path.slice(0, 1), ...path.slice(-1)].map((end) =>
     getCentredRect(end, { width: 18 * scale, height: 18 * scale }),
   );
   const obstacles = [...nodes, ...texts, ...lines, ...arrowheads];
   for (const hasText of [true, false]) {
-    const freeSpot = spots.find((at) => {
-      const rect = getLabelRect(at, hasText ? text : '', scale);
+    const freeSpot = spots.find((centre) => {
+      const rect = getLabelRect(centre, hasText ? text : '', scale);
       return !obstacles.some((other) => isOverlapping(rect, other));
     });
     if (freeSpot !== undefined) return { ...freeSpot, hasText };
@@ -135,36 +134,37 @@ function getPathCost(
   { nodeSize, scale, lastRowY }: RoutingSpace,
 ): number {
   const isHorizontal = ({ left, right, top, bottom }: WorldRect) => right - left > bottom - top;
-  const collisionCosts = getSegmentRects(path, scale).flatMap((part) => [
-    ...occupied.nodes.filter((node) => isOverlapping(part, node)).map(() => costs.hitsNode),
-    ...occupied.texts.filter((text) => isOverlapping(part, text)).map(() => costs.hitsText),
+  const collisionCosts = getSegmentRects(path, scale).flatMap((segment) => [
+    ...occupied.nodes.filter((node) => isOverlapping(segment, node)).map(() => costs.hitsNode),
+    ...occupied.texts.filter((text) => isOverlapping(segment, text)).map(() => costs.hitsText),
     ...occupied.lines
-      .filter((line) => isOverlapping(part, line))
-      .map((line) => (isHorizontal(line) === isHorizontal(part) ? costs.runsAlongLine : costs.crossesLine)),
+      .filter((line) => isOverlapping(segment, line))
+      .map((line) => (isHorizontal(line) === isHorizontal(segment) ? costs.runsAlongLine : costs.crossesLine)),
   ]);
-  // Penalise depth: a line below the nodes makes the picture taller, and so everything smaller.
-  const depth = Math.max(0, getBoundingRect(path).bottom - lastRowY - nodeSize.height / 2);
+  // A line below the nodes makes the picture taller, and so everything smaller.
+  const depthBelowNodes = Math.max(0, getBoundingRect(path).bottom - lastRowY - nodeSize.height / 2);
   let labelCost = 0;
   if (label === null) labelCost = costs.noLabel;
   else if (!label.hasText) labelCost = costs.labelWithoutText;
-  const lengthCost = (getLength(path) + depth * costs.perPixelBelowNodes) / scale;
+  const lengthCost = (getLength(path) + depthBelowNodes * costs.perPixelBelowNodes) / scale;
   return collisionCosts.reduce((sum, cost) => sum + cost, labelCost + lengthCost);
 }
 
 /**
  * Returns the SVG paths of a line and its arrowheads.
  * @param isBothWays whether the line also has an arrowhead at its start
- * @param size the size of an arrowhead in world units
+ * @param arrowheadSize in world units
  */
 export function buildFaultLinePaths(
   path: OrthogonalPath,
   isBothWays: boolean,
-  size: number,
+  arrowheadSize: number,
 ): { line: string; heads: string } {
-  // Builds a triangle at the first point of a path. (dx, dy) leads from its tip to the middle of its base.
-  const buildArrowhead = ([tip, before]: OrthogonalPath): string => {
-    if (tip === undefined || before === undefined) return '';
-    const [dx, dy] = [Math.sign(before.x - tip.x) * size, Math.sign(before.y - tip.y) * size];
+  // Builds a triangle at the first point of a path. (dx, dy) leads from its tip to the middle of its base, which is 1.2
+  // times as wide as the triangle is long.
+  const buildArrowhead = ([tip, neighbour]: OrthogonalPath): string => {
+    if (tip === undefined || neighbour === undefined) return '';
+    const [dx, dy] = [Math.sign(neighbour.x - tip.x) * arrowheadSize, Math.sign(neighbour.y - tip.y) * arrowheadSize];
     return `M${tip.x} ${tip.y}l${dx - dy * 0.6} ${dy - dx * 0.6}l${dy * 1.2} ${dx * 1.2}Z`;
   };
   return {

@@ -3,8 +3,8 @@ import { getEnclosingRect, getTextScale } from './figures.ts';
 import type { DiagramRect } from './shapes.ts';
 import { isWithinRect, screenToWorldRect } from './viewports.ts';
 
-/** The rendered area grows in tiles of about this size on the screen. */
-const tileSizePx = 512;
+/** The rendered area grows by whole squares of a grid. A square has about this size on the screen. */
+const gridSizePx = 512;
 /**
  * Parts that have left the screen stay rendered until the rendered area is this many times as large as the needed one.
  */
@@ -14,7 +14,7 @@ const maxStretch = 2.5;
 
 /** The part of the Network view's diagram that is rendered in the DOM. */
 export interface RenderedRegion {
-  /** The rendered area, in world units. */
+  /** The rendered area, in the diagram's own coordinates. */
   readonly bounds: DiagramRect;
   /** The zoom that it was rendered for. */
   readonly zoom: number;
@@ -22,8 +22,8 @@ export interface RenderedRegion {
 
 /**
  * Decides which part of the diagram to render for a viewport. Rendering costs many frames, so the previous region is
- * reused as long as it covers the screen. After a pan, the region grows to cover the newly visible tiles. It is
- * replaced by just the visible tiles if it has grown too large, or if the zoom has changed too much.
+ * reused as long as it covers the screen. After a pan, the region grows to cover the newly visible grid squares. It is
+ * replaced by just the visible squares if it has grown too large, or if the zoom has changed too much.
  * @param isMoving whether the user is dragging or zooming at this moment
  */
 export function chooseRenderedRegion(
@@ -33,29 +33,30 @@ export function chooseRenderedRegion(
   isMoving: boolean,
 ): RenderedRegion {
   const { zoom } = viewport;
-  const visible = screenToWorldRect(screen, viewport);
-  // The scale is rounded to a power of two, so that the grid of tiles stays the same over a range of zooms.
-  const tileSize = tileSizePx * 2 ** Math.round(Math.log2(1 / zoom));
-  const neededBounds = expandToTiles(visible, tileSize);
+  const visibleBounds = screenToWorldRect(screen, viewport);
+  // The scale is rounded to a power of two, so that the grid stays the same over a range of zooms.
+  const gridSize = gridSizePx * 2 ** Math.round(Math.log2(1 / zoom));
+  const neededBounds = expandToGrid(visibleBounds, gridSize);
   const minimalRegion = { bounds: neededBounds, zoom };
   if (previous === null) return minimalRegion;
   const stretch = Math.max(zoom / previous.zoom, previous.zoom / zoom);
+  // During a gesture, only excessive stretching forces a new rendering. After it, any change of the text size does.
   const hasZoomedTooFar = isMoving ? stretch > maxStretch : getTextScale(zoom) !== getTextScale(previous.zoom);
   if (hasZoomedTooFar) return minimalRegion;
   // The region adopts a new zoom only after the gesture has ended.
-  const reused = isMoving || zoom === previous.zoom ? previous : { ...previous, zoom };
-  if (isWithinRect(visible, previous.bounds)) return reused;
+  const reusedRegion = isMoving || zoom === previous.zoom ? previous : { ...previous, zoom };
+  if (isWithinRect(visibleBounds, previous.bounds)) return reusedRegion;
   const bounds = getEnclosingRect([previous.bounds, neededBounds].flatMap((rect) => [rect, getFarCorner(rect)]));
-  return getArea(bounds) > maxAreaRatio * getArea(neededBounds) ? minimalRegion : { ...reused, bounds };
+  return getArea(bounds) > maxAreaRatio * getArea(neededBounds) ? minimalRegion : { ...reusedRegion, bounds };
 }
 
 const getFarCorner = ({ x, y, width, height }: DiagramRect) => ({ x: x + width, y: y + height });
 const getArea = ({ width, height }: DiagramRect) => width * height;
 
-function expandToTiles(rect: DiagramRect, tileSize: number): DiagramRect {
-  const end = getFarCorner(rect);
+function expandToGrid(rect: DiagramRect, gridSize: number): DiagramRect {
+  const farCorner = getFarCorner(rect);
   return getEnclosingRect([
-    { x: Math.floor(rect.x / tileSize) * tileSize, y: Math.floor(rect.y / tileSize) * tileSize },
-    { x: Math.ceil(end.x / tileSize) * tileSize, y: Math.ceil(end.y / tileSize) * tileSize },
+    { x: Math.floor(rect.x / gridSize) * gridSize, y: Math.floor(rect.y / gridSize) * gridSize },
+    { x: Math.ceil(farCorner.x / gridSize) * gridSize, y: Math.ceil(farCorner.y / gridSize) * gridSize },
   ]);
 }

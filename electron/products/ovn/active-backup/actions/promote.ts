@@ -43,7 +43,8 @@ export const promoteBackupAction = nodeAction({
     help: 'Makes a backup the active server, and moves ovn-northd to it. All other running servers replicate from it, including the one that was active. Refused if one of them has writes that this backup lacks. An active server that hangs is killed. Servers beyond a partition are left as they are, so an active one there causes split brain.',
     group: 'Roles',
     whichNode: 'The backup to promote.',
-    // For the forecast: the promotion demotes or kills an old active server that is in one of these states.
+    // The promotion demotes or kills an old active server that is in one of these states. The forecast of a split brain
+    // uses this.
     promotes: { ends: ['responding', 'hung'] },
     parameters: [
       databaseParameter,
@@ -67,11 +68,11 @@ export const promoteBackupAction = nodeAction({
  * which it replicates. The steps are:
  * 1. Check that `node` has every write of the other servers.
  * 2. Stop northd, and kill the active servers that hang.
- * 3. Hold the responding active servers, i.e. make them read-only, and check their writes again.
- * 4. Make `node` active. From here on, the run cannot be rolled back (`noWayBack`).
+ * 3. Make the responding active servers read-only, and check their writes again.
+ * 4. Make `node` active. From here on, the run cannot be rolled back.
  * 5. Repoint the other servers, i.e. make `node` their source, and start northd.
- * Servers on the other side of a partition are not changed. With the setting `others=false`, no other server is
- * changed.
+ *
+ * Servers beyond a partition are not changed. With the setting `others=false`, no other server is changed.
  */
 function plan(request: NodeActionRequest): readonly Step[] {
   const { node } = request;
@@ -91,41 +92,42 @@ function plan(request: NodeActionRequest): readonly Step[] {
   const promotedNode = getActiveBackupNode(request, node);
   const repointsOthers = request.settings['others'] === true;
   if (repointsOthers)
-    for (const one of promotedDatabases) refuseIsolatedCandidate(view.name, findOvnDatabaseView(view, one), node);
-  const partitionedNodes = listNodesBeyondCut(view, node);
-  // The servers of the other nodes. Those that no partition separates from `node` will replicate from it, which
-  // replaces their rows.
+    for (const database of promotedDatabases)
+      refuseIsolatedCandidate(view.name, findOvnDatabaseView(view, database), node);
+  const nodesBeyondPartition = listNodesBeyondCut(view, node);
+  // Repointing a server replaces its rows, so it is compared with `node` first.
   const respondingServers = repointsOthers ? listRespondingServers(view, node, promotedDatabases) : [];
-  const serversToRepoint = respondingServers.filter((one) => !partitionedNodes.includes(one.node));
-  const partitionedServers = respondingServers.filter((one) => partitionedNodes.includes(one.node));
+  const serversToRepoint = respondingServers.filter((server) => !nodesBeyondPartition.includes(server.node));
+  const partitionedServers = respondingServers.filter((server) => nodesBeyondPartition.includes(server.node));
   // A partitioned server that has also lost its source is compared too, because it may be the better candidate.
-  const serversToCompare = [...serversToRepoint, ...partitionedServers.filter((one) => hasLostSource(view, one))];
+  const serversToCompare = [...serversToRepoint, ...partitionedServers.filter((server) => hasLostSource(view, server))];
   const hungServers = repointsOthers
-    ? listHungServers(view, promotedDatabases).filter((one) => !partitionedNodes.includes(one.node))
+    ? listHungServers(view, promotedDatabases).filter((server) => !nodesBeyondPartition.includes(server.node))
     : [];
-  const partitionedServerNodes = [...new Set(partitionedServers.map((one) => one.node))];
+  const partitionedServerNodes = listDistinctNodes(partitionedServers);
   const partitionedActiveNodes = partitionedServerNodes.filter((name) =>
-    promotedDatabases.some((one) => listActiveNodes(view, one).includes(name)),
+    promotedDatabases.some((database) => listActiveNodes(view, database).includes(name)),
   );
-  const nodesToRepoint = [...new Set(serversToRepoint.map((one) => one.node))];
-  const isCut = (one: DatabaseOnNode) => findReplica(findOvnDatabaseView(view, one.database), one.node)?.cut === true;
+  const nodesToRepoint = listDistinctNodes(serversToRepoint);
+  const isCut = (server: DatabaseOnNode) => findServerReplica(view, server)?.cut === true;
   // A cut node may only be promoted if all servers that would follow it are cut too.
   if (isCut({ node, database: firstDatabase }) && !serversToRepoint.every(isCut))
     throw new LabError('input/invalid', `${node} is disconnected, so neither clients nor backups would reach it.`, {
       field: 'node',
       fix: `Reconnect ${node} first.`,
     });
-  // Null if a database would not have exactly one active node. northd is then left where it is.
+  // Null if some database would not have exactly one active node. northd is then left where it is.
   const activeAfterPromotion = predictActiveNodes(request, view, promotedDatabases, promotedNode);
   const northdMove =
     activeAfterPromotion === null ? null : planNorthdMove(view, activeAfterPromotion.nb, activeAfterPromotion.sb);
-  const currentSources = getCurrentSources(request, view, node);
-  // A source of null means that the server is active.
-  const promotedSources = { ...currentSources, ...Object.fromEntries(promotedDatabases.map(({ id }) => [id, null])) };
-  const hostsNorthd = activeAfterPromotion !== null && activeAfterPromotion.nb.node === node;
-  const serversToHold = serversToRepoint.filter(
-    (one) => findReplica(findOvnDatabaseView(view, one.database), one.node)?.leads === true,
-  );
+  /** Builds the command that saves a node's roles for its next start. A server whose source is null is active. */
+  const saveNewRoles = (name: string, databases: readonly OvnDatabase[], newSource: typeof promotedNode | null) => {
+    const currentSources = getCurrentSources(request, view, name);
+    const sources = { ...currentSources, ...Object.fromEntries(databases.map(({ id }) => [id, newSource])) };
+    const hostsNorthd = activeAfterPromotion !== null && activeAfterPromotion.nb.node === name;
+    return saveRoles(name, sources, hostsNorthd ? activeAfterPromotion : null);
+  };
+  const activeServersToRepoint = serversToRepoint.filter((server) => findServerReplica(view, server)?.leads === true);
   const consent = getActionConsent(
     'promote',
     request,
@@ -136,38 +138,35 @@ function plan(request: NodeActionRequest): readonly Step[] {
     ...(serversToCompare.length === 0 ? [] : [compareRowsStep('compare', view, serversToCompare, node, consent)]),
     ...stopNorthdStep(northdMove?.stop ?? []),
     ...fenceSteps(hungServers),
-    ...(serversToHold.length === 0
+    ...(activeServersToRepoint.length === 0
       ? []
-      : [holdWritesStep(serversToHold), compareRowsStep('compare-again', view, serversToHold, node, consent)]),
+      : [
+          holdWritesStep(activeServersToRepoint),
+          compareRowsStep('compare-again', view, activeServersToRepoint, node, consent),
+        ]),
     commandsStep(
       'promote',
       `Make ${node} active`,
       [
         [
           ...promotedDatabases.map((database) => buildPromoteCommand(node, database)),
-          saveRoles(node, promotedSources, hostsNorthd ? activeAfterPromotion : null),
+          saveNewRoles(node, promotedDatabases, null),
         ],
       ],
-      // The earlier steps are only rolled back if the `hadNoEffect` command finds that `node` is still a backup.
-      // `mustFinish` defers a cancellation until the final wait.
+      // If this step fails, the earlier steps are only rolled back if `node` is still a backup.
       { noWayBack: { hadNoEffect: buildBackupCheckCommand(node, firstDatabase), mustFinish: true } },
     ),
     commandsStep(
       'follow',
       `Let ${formatList(nodesToRepoint)} replicate from ${node}`,
-      // One chain for each other node: repoint its servers, then save their roles for the node's next start.
       nodesToRepoint.map((followerNode) => {
-        const sources = getCurrentSources(request, view, followerNode);
-        // A stopped server was not compared, so it keeps its saved role, and with it its rows.
-        const serversOfNode = serversToRepoint.filter((one) => one.node === followerNode);
-        const newSources = {
-          ...sources,
-          ...Object.fromEntries(serversOfNode.map(({ database }) => [database.id, promotedNode])),
-        };
-        const keepsNorthd = activeAfterPromotion !== null && activeAfterPromotion.nb.node === followerNode;
+        // A stopped server is not among these. It was not compared, so it keeps its saved role, and with it its rows.
+        const databases = serversToRepoint
+          .filter((server) => server.node === followerNode)
+          .map(({ database }) => database);
         return [
-          ...serversOfNode.flatMap(({ database }) => buildFollowCommands(view, followerNode, database, promotedNode)),
-          saveRoles(followerNode, newSources, keepsNorthd ? activeAfterPromotion : null),
+          ...databases.flatMap((database) => buildFollowCommands(view, followerNode, database, promotedNode)),
+          saveNewRoles(followerNode, databases, promotedNode),
         ];
       }),
     ),
@@ -189,6 +188,13 @@ function plan(request: NodeActionRequest): readonly Step[] {
   ].filter((step) => step.kind !== 'commands' || step.chains.length > 0);
 }
 
+const findServerReplica = (view: LabView, { node, database }: DatabaseOnNode) =>
+  findReplica(findOvnDatabaseView(view, database), node);
+
+const listDistinctNodes = (servers: readonly DatabaseOnNode[]): string[] => [
+  ...new Set(servers.map(({ node }) => node)),
+];
+
 /** Lists the responding servers of all other nodes. Commands reach them even if their network is disconnected. */
 function listRespondingServers(
   view: LabView,
@@ -197,8 +203,8 @@ function listRespondingServers(
 ): readonly DatabaseOnNode[] {
   return view.nodes
     .flatMap(({ name }) => (name === node ? [] : promotedDatabases.map((database) => ({ node: name, database }))))
-    .filter((one) => {
-      const replica = findReplica(findOvnDatabaseView(view, one.database), one.node);
+    .filter((server) => {
+      const replica = findServerReplica(view, server);
       return replica?.answers === true && replica.leads !== null;
     });
 }
@@ -225,32 +231,29 @@ function describeUnfinishedPromotion(
   repointedServers: readonly DatabaseOnNode[],
 ): string | null {
   for (const { id, short } of promotedDatabases) {
-    const database = view.databases.find((one) => one.id === id);
+    const database = view.databases.find((candidate) => candidate.id === id);
     if (database === undefined) return `${short} is not observed yet`;
     const activeNodes = getQuorum(database).leaders;
     if (!activeNodes.includes(node)) return `${short} on ${node} is not active yet`;
-    for (const { node: other } of repointedServers.filter((one) => one.database.id === id)) {
-      const replica = database.replicas.find((one) => one.node === other);
+    for (const { node: followerNode } of repointedServers.filter((server) => server.database.id === id)) {
+      const replica = database.replicas.find((candidate) => candidate.node === followerNode);
       if (replica?.cut === true || isCutFrom(replica, node)) continue;
-      const missing = describeUnsyncedBackup(database, other);
-      if (missing !== null) return `${short} on ${other}: ${missing}`;
+      const missing = describeUnsyncedBackup(database, followerNode);
+      if (missing !== null) return `${short} on ${followerNode}: ${missing}`;
     }
   }
   return null;
 }
 
-/**
- * Describes the outcome of the promotion. Unresponsive servers keep their old role and return with it, which the text
- * points out.
- */
+/** Describes the outcome of the promotion. It warns that an unresponsive server will return in its old role. */
 function describeOutcome(
   view: LabView,
   node: string,
   promotedDatabases: readonly OvnDatabase[],
   partitionedActiveNodes: readonly string[],
 ): string {
-  const others = view.nodes.map(({ name }) => name).filter((name) => name !== node);
-  const unresponsiveNodes = others.filter((name) =>
+  const otherNodes = view.nodes.map(({ name }) => name).filter((name) => name !== node);
+  const unresponsiveNodes = otherNodes.filter((name) =>
     promotedDatabases.some((database) => {
       const replica = findReplica(findOvnDatabaseView(view, database), name);
       return replica !== undefined && !replica.answers;
@@ -277,11 +280,11 @@ function listHungServers(view: LabView, promotedDatabases: readonly OvnDatabase[
     const { replicas = [] } = findOvnDatabaseView(view, database) ?? {};
     // The role of a server that hung before the initial poll is unknown (`leads` is null). Such a server counts as
     // active if no server is known to be active, and a backup still names it as its source.
-    const isSource = (node: string) =>
+    const isPresumedActive = (node: string) =>
       listActiveNodes(view, database).length === 0 && replicas.some(({ sync }) => sync?.node === node);
     return replicas
       .filter(({ node, kind, answers }) => kind === 'unknown' && !answers && isRunning(node))
-      .filter(({ node, leads }) => leads ?? isSource(node))
+      .filter(({ node, leads }) => leads ?? isPresumedActive(node))
       .map(({ node }) => ({ node, database }));
   });
 }
@@ -291,7 +294,7 @@ function listHungServers(view: LabView, promotedDatabases: readonly OvnDatabase[
  * they have acknowledged.
  */
 function fenceSteps(hungServers: readonly DatabaseOnNode[]): readonly Step[] {
-  const nodes = [...new Set(hungServers.map(({ node }) => node))];
+  const nodes = listDistinctNodes(hungServers);
   if (nodes.length === 0) return [];
   return [
     commandsStep(
@@ -300,7 +303,6 @@ function fenceSteps(hungServers: readonly DatabaseOnNode[]): readonly Step[] {
       hungServers.map(({ node, database }) => [
         on(node, 'pkill', '-KILL', '-F', `/var/run/ovn/ovn${database.id}_db.pid`),
       ]),
-      // If the run fails, the undo runs without asking the user, and each failure of the undo is reported.
       { undo: nodes.map(startWithSavedOptions), undoAtOnce: true, nothingToUndo: () => false },
     ),
   ];

@@ -18,7 +18,10 @@ import { northdDaemon, listNorthdWarnings } from './warnings.ts';
 import { FailedCommitDetector } from './failed-commits.ts';
 
 export interface NorthdResult {
-  /** The lab's databases, with northd added to the Northbound's `parts`, i.e. to what it needs in order to work. */
+  /**
+   * The lab's databases. northd is added to the Northbound's `parts`: the programs without which its writes have no
+   * effect.
+   */
   readonly databases: readonly DatabaseView[];
   readonly warnings: readonly Warning[];
 }
@@ -41,6 +44,9 @@ const wrongPorts: Readonly<Record<string, readonly string[]>> = {
   nb: ['6642', '6643', '6644'],
   sb: ['6641', '6643', '6644'],
 };
+/** Returns the status that a northd has reported. Null before the initial poll, and while it is unresponsive. */
+const getReportedStatus = (state: NorthdFacts['state']) => (typeof state === 'string' ? null : state);
+
 const normalisePath = (path: string) => path.replace(/^\/var\/run\//, '/run/').replaceAll('//', '/');
 
 /**
@@ -49,10 +55,10 @@ const normalisePath = (path: string) => path.replace(/^\/var\/run\//, '/run/').r
  */
 export class NorthdWatch implements ObserverPart {
   readonly #sources: NodeSources<NorthdSource>;
-  readonly #delays: FaultDelays;
-  readonly #commits = new FailedCommitDetector();
+  readonly #faultDelays: FaultDelays;
+  readonly #failedCommitDetector = new FailedCommitDetector();
   #hasRunAnywhere = false;
-  #leaders = '';
+  #lastLeadersKey = '';
 
   constructor(
     private readonly lab: ObservedLab,
@@ -62,11 +68,11 @@ export class NorthdWatch implements ObserverPart {
       (options) => new NorthdSource(options, northdDaemon(ovn.northd)),
       ({ node }) => ovn.isClient?.(node) !== true,
     );
-    this.#delays = new FaultDelays(lab);
+    this.#faultDelays = new FaultDelays(lab);
   }
 
   get waiting(): boolean {
-    return this.#delays.waiting;
+    return this.#faultDelays.waiting;
   }
 
   /** Whether northd has a process on this node. */
@@ -79,58 +85,54 @@ export class NorthdWatch implements ObserverPart {
   }
 
   /**
-   * Judges the health of northd. It collects the state of each node's northd, determines the backlog (a change that
-   * northd has not applied), and passes both to `judgeNorthd`. Returns the warnings, and the databases with northd's
-   * effect on fault tolerance added to the Northbound.
-   * @param contents the backlog that a comparison of the two databases shows, if any, and a `revision` that changes
-   *   with the databases
+   * Judges the health of northd from the state of each instance, and from the backlog: a change that northd has not
+   * applied.
+   * @param comparison the result of comparing the two databases: the backlog, if any, and a `revision` that changes
+   *   with their contents
    */
   evaluate(
     databases: readonly DatabaseView[],
-    contents: { readonly backlog: NorthdBacklog | null; readonly revision: unknown },
+    comparison: { readonly backlog: NorthdBacklog | null; readonly revision: unknown },
     findLogLine: FindQuote,
   ): NorthdResult {
-    const [nb, sb] = ['nb', 'sb'].map((id) => databases.find((one) => one.id === id));
+    const [nb, sb] = ['nb', 'sb'].map((id) => databases.find((candidate) => candidate.id === id));
     if (nb === undefined || sb === undefined) return { databases, warnings: [] };
     this.#pollOnLeaderChange(nb, sb);
     const instances = this.#collectInstances(nb);
-    // A `state` is northd's status (an object), the reason why it does not respond (a string), or null before the
-    // initial poll.
-    const activeNode = instances.find(({ state }) => typeof state === 'object' && state?.role === 'active')?.node;
+    const activeNode = instances.find(({ state }) => getReportedStatus(state)?.role === 'active')?.node;
     const findInActiveLog = (patterns: readonly RegExp[]) =>
       activeNode === undefined ? null : findLogLine(activeNode, this.ovn.northd.log, patterns);
-    const failedCommits = this.#commits.check(this.lab.now(), contents.revision, findInActiveLog);
-    // While commits fail, the key of the compared backlog changes with every write, which would look like progress. So
-    // the backlog then gets the constant key of the failed commits.
+    const failedCommits = this.#failedCommitDetector.check(this.lab.now(), comparison.revision, findInActiveLog);
+    // A backlog counts as stuck while its key stays the same. While commits fail, the key from the comparison changes
+    // with every write, which would look like progress. So the constant key of the failed commits replaces it.
     const backlog =
-      failedCommits === null ? contents.backlog : { ...(contents.backlog ?? failedCommits), key: failedCommits.key };
+      failedCommits === null
+        ? comparison.backlog
+        : { ...(comparison.backlog ?? failedCommits), key: failedCommits.key };
     const inputs = { instances, databases: { nb, sb }, backlog };
-    // `isDue` tells whether a problem has persisted for long enough to be reported.
-    const judgement = this.#delays.round((isDue) => judgeNorthd(inputs, isDue));
-    // Without a server that accepts writes, it is unknown where northd should run.
+    const judgement = this.#faultDelays.round((isDue) => judgeNorthd(inputs, isDue));
+    // If the Northbound has no members or no leader, it is unknown where northd should run.
     if (!instances.some(({ isExpected }) => isExpected)) return { databases, warnings: [] };
     const { part, predictions } = judgement;
     this.#hasRunAnywhere ||= instances.some(({ hasRun }) => hasRun);
     const { northd: setup } = this.ovn;
-    // In active-backup labs, whoever promotes another replica also starts northd there. So northd does not make the
-    // loss of the active node any worse, and is not listed among the Northbound's `parts` (what it needs in order to
-    // work).
-    const followsPromotion = setup.startedBy !== 'runit' && part.nodes.includes(getQuorum(nb).leader ?? '');
-    // `initial` marks a northd that has not run on any node yet.
-    const northdPart = { ...part, ...(this.#hasRunAnywhere ? {} : { initial: true as const }) };
+    // In active-backup labs, whoever promotes another replica also starts northd there. The Northbound then does not
+    // depend on any one northd, so none is listed among its `parts`.
+    const movesWithPromotion = setup.startedBy !== 'runit' && part.nodes.includes(getQuorum(nb).leader ?? '');
+    const isStillBeingSetUp = !this.#hasRunAnywhere;
+    const northdPart = { ...part, ...(isStillBeingSetUp ? { initial: true as const } : {}) };
     const northboundWithNorthd: DatabaseView = {
       ...nb,
-      ...(followsPromotion ? {} : { parts: [northdPart] }),
+      ...(movesWithPromotion ? {} : { parts: [northdPart] }),
       ...(predictions.length === 0 ? {} : { predictions: [...(nb.predictions ?? []), ...predictions] }),
     };
     const { clients } = this.ovn;
-    // With `usesOvnNb`, northd takes its remotes from the settings of Open vSwitch, so a warning can advise the right
-    // ones.
+    // The right remotes can only be advised if northd takes them from the settings of Open vSwitch.
     const getCorrectRemotes = (id: 'nb' | 'sb') =>
       clients?.usesOvnNb === true ? formatAllRemotes(this.lab, clients, inputs.databases[id]) : null;
     const hasNeverRun = ({ node }: Warning) => this.#sources.get(node ?? '')?.hasRun === false;
     return {
-      databases: databases.map((one) => (one === nb ? northboundWithNorthd : one)),
+      databases: databases.map((database) => (database === nb ? northboundWithNorthd : database)),
       warnings: listNorthdWarnings(judgement, {
         lab: this.lab.request.name,
         setup,
@@ -141,14 +143,14 @@ export class NorthdWatch implements ObserverPart {
   }
 
   close(): void {
-    this.#delays.close();
+    this.#faultDelays.close();
   }
 
   /** Polls every northd at once when a database has a new leader, because another northd may then become active. */
   #pollOnLeaderChange(...databases: readonly DatabaseView[]): void {
-    const currentLeaders = databases.map((one) => getQuorum(one).leader).join();
-    if (currentLeaders !== this.#leaders) for (const source of this.#sources.all) source.pollNow();
-    this.#leaders = currentLeaders;
+    const leadersKey = databases.map((database) => getQuorum(database).leader).join();
+    if (leadersKey !== this.#lastLeadersKey) for (const source of this.#sources.all) source.pollNow();
+    this.#lastLeadersKey = leadersKey;
   }
 
   /**
@@ -165,10 +167,12 @@ export class NorthdWatch implements ObserverPart {
       if (source === undefined || foundNode.state !== 'running' || this.#isCut(foundNode)) return [];
       const { state, hasRun } = source;
       const resolveServers = (id: 'nb' | 'sb') => {
-        const database = this.ovn.databases.find((one) => one.id === id);
-        if (database === undefined || state === null || typeof state === 'string') return null;
+        const database = this.ovn.databases.find((candidate) => candidate.id === id);
+        const status = getReportedStatus(state);
+        if (database === undefined || status === null) return null;
+        // `clients` is only set if clients connect to the servers' own addresses.
         const hasSharedAddress = this.ovn.clients === undefined;
-        return resolveRemotes(state.remotes[id], {
+        return resolveRemotes(status.remotes[id], {
           node,
           database,
           nodeAt: (host) => nodes.findByAddress(host),
@@ -197,14 +201,13 @@ export class NorthdWatch implements ObserverPart {
 }
 
 /**
- * Resolves OVSDB remotes to the nodes whose server of a database they lead to. Returns null if that cannot be
+ * Resolves the OVSDB remotes of a client to the nodes whose servers they reach. Returns null if that cannot be
  * determined, e.g. for a host name.
  */
 export function resolveRemotes(remotes: readonly string[], facts: RemoteFacts): readonly string[] | null {
   const nodesByRemote = remotes.map((remote) => resolveRemote(remote, facts));
-  return nodesByRemote.length === 0 || nodesByRemote.includes(null)
-    ? null
-    : nodesByRemote.flatMap((nodes) => nodes ?? []);
+  const isUnknown = nodesByRemote.length === 0 || nodesByRemote.includes(null);
+  return isUnknown ? null : nodesByRemote.flatMap((nodes) => nodes ?? []);
 }
 
 /**
@@ -223,7 +226,7 @@ function resolveRemote(
   }
   if (!isIPv4(host)) return null;
   if (wrongPorts[database.id]?.includes(port) === true) return [];
-  const server = host.startsWith('127.') ? node : nodeAt(host);
-  if (server !== null) return [server];
+  const serverNode = host.startsWith('127.') ? node : nodeAt(host);
+  if (serverNode !== null) return [serverNode];
   return hasSharedAddress ? null : [];
 }
