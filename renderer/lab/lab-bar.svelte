@@ -74,7 +74,7 @@
           {pageWords.walkthrough.pane}
         </Button>
       {/if}
-      <BreakMenu {breaks} />
+      <BreakMenu breakState={breaks} />
       {#if tests.isOffered}<Button icon={FlaskConical} onclick={() => tests.open()}>{labWords.test.item}</Button>{/if}
     </span>
   </Portal>

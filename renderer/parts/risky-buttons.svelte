@@ -3,28 +3,41 @@
 
   interface Props {
     /** The title of the button that does the harmful action. */
-    go: string;
+    confirmTitle: string;
     /** The title of the button that cancels. */
-    keep: string;
+    cancelTitle: string;
     /** The title of the safe alternative, or null if there is none. */
-    instead: string | null;
+    alternativeTitle: string | null;
     busy?: boolean;
     /** Bound to the element of the cancel button, so that the dialog can focus it. */
-    cancel?: HTMLButtonElement | null;
+    cancelButton?: HTMLButtonElement | null;
     onAnswer: (answer: 'yes' | 'no' | 'instead') => void;
   }
-  let { go, keep, instead, busy = false, cancel = $bindable(null), onAnswer }: Props = $props();
+  let {
+    confirmTitle,
+    cancelTitle,
+    alternativeTitle,
+    busy = false,
+    cancelButton = $bindable(null),
+    onAnswer,
+  }: Props = $props();
 </script>
 
 <!--
   The buttons of a dialog whose action is harmful. The button for that action is set apart, and is never the primary
   one.
 -->
-<span><Button kind="danger" {busy} onclick={() => onAnswer('yes')}>{go}</Button></span>
-<Button bind:element={cancel} kind={instead === null ? 'primary' : 'plain'} onclick={() => onAnswer('no')}>
-  {keep}
+<span><Button kind="danger" {busy} onclick={() => onAnswer('yes')}>{confirmTitle}</Button></span>
+<Button
+  bind:element={cancelButton}
+  kind={alternativeTitle === null ? 'primary' : 'plain'}
+  onclick={() => onAnswer('no')}
+>
+  {cancelTitle}
 </Button>
-{#if instead !== null}<Button kind="primary" onclick={() => onAnswer('instead')}>{instead}</Button>{/if}
+{#if alternativeTitle !== null}<Button kind="primary" onclick={() => onAnswer('instead')}>
+    {alternativeTitle}
+  </Button>{/if}
 
 <style>
   span {

@@ -18,13 +18,13 @@ const synonymCost = 1;
  */
 const openLabBonus = 4.5;
 
-/** The points that an entry loses if it only opens something to read (`isReadOnly`). This outweighs `synonymCost`. */
-const readingCost = 2;
+/** The points that an entry loses if it only opens something to read. This outweighs `synonymCost`. */
+const readOnlyCost = 2;
 
 /** The points that a search word loses if it matches only the name of the entry's group. */
 const groupCost = 2;
 
-/** The points that each of a synonym's meant words scores less than the one before it. */
+/** A synonym can mean several words, listed best first. Each scores this many points less than the one before it. */
 const laterMeaningCost = 0.5;
 
 /** The bonus that breaks ties in favour of a title that begins with the search word. */
@@ -33,37 +33,32 @@ const titleStartBonus = 0.25;
 /** How many letters of a synonym must be typed before it is recognised. */
 const minSynonymPrefixLength = 3;
 
-/**
- * The limits for reference entries (`lookUp`), such as the manual's headings: how many are listed at most, and how many
- * letters must be typed before they appear.
- */
-const lookUpLimits = { most: 8, letters: 3 } as const;
+/** The limits for reference entries, such as the manual's headings. */
+const referenceLimits = { most: 8, letters: 3 } as const;
 
 /**
  * Searches the command palette: returns the entries that match all words of the query in any order, best first. An
  * entry's score is the sum of each word's best match, plus the bonuses and costs above. Two rules override the score:
- * - While a lab is open, entries of other labs and entries that only open something to read (`isReadOnly`) follow the
- *   rest.
- * - Reference entries (`lookUp`) always come last.
- * @param lab the open lab, or null
+ * - While a lab is open, entries of other labs and entries that only open something to read follow the rest.
+ * - Reference entries always come last.
  */
 export function searchPaletteActions(
   actions: readonly PaletteAction[],
   query: string,
-  lab: string | null,
+  openLab: string | null,
 ): readonly PaletteMatch[] {
   const queryWords = query.toLowerCase().split(/\s+/).filter(Boolean);
   const isDemoted = (action: PaletteAction) =>
-    isOfOtherLab(action, lab) || (lab !== null && action.isReadOnly === true);
+    isOfOtherLab(action, openLab) || (openLab !== null && action.isReadOnly === true);
   const ranked = actions
-    .filter(({ lookUp }) => lookUp !== true || queryWords.join('').length >= lookUpLimits.letters)
+    .filter(({ lookUp }) => lookUp !== true || queryWords.join('').length >= referenceLimits.letters)
     .flatMap((action) => {
       const matches = queryWords.map((word) => findBestMatch(word, action));
       if (!matches.every((match) => match !== null)) return [];
       // Reference entries are not found by abbreviations, which score less than a match inside a word.
       if (action.lookUp === true && matches.some((match) => match.score < fuzzyScores.inside)) return [];
-      const scoreOutsideOpenLab = action.isReadOnly === true ? -readingCost : 0;
-      const baseScore = action.lab === lab ? openLabBonus : scoreOutsideOpenLab;
+      const scoreOutsideOpenLab = action.isReadOnly === true ? -readOnlyCost : 0;
+      const baseScore = action.lab === openLab ? openLabBonus : scoreOutsideOpenLab;
       // Favour a title that begins with the first search word: "kill leader" means the entry that kills, even if
       // another title has both words.
       const startsWithFirstWord = matches[0]?.matchedIndices[0] === 0;
@@ -74,7 +69,7 @@ export function searchPaletteActions(
     .toSorted((a, b) => Number(isDemoted(a.action)) - Number(isDemoted(b.action)) || b.score - a.score);
   return [
     ...ranked.filter(({ action }) => action.lookUp !== true),
-    ...ranked.filter(({ action }) => action.lookUp === true).slice(0, lookUpLimits.most),
+    ...ranked.filter(({ action }) => action.lookUp === true).slice(0, referenceLimits.most),
   ];
 }
 
@@ -82,18 +77,17 @@ export function searchPaletteActions(
  * Returns the index of the entry that Enter runs until the user selects one. Returns null if there is none, or if it
  * would change a lab other than the open one.
  */
-export function getDefaultPaletteIndex([first]: readonly PaletteMatch[], lab: string | null): number | null {
-  return first === undefined || (isOfOtherLab(first.action, lab) && first.action.changesLab === true) ? null : 0;
+export function getDefaultPaletteIndex([first]: readonly PaletteMatch[], openLab: string | null): number | null {
+  return first === undefined || (isOfOtherLab(first.action, openLab) && first.action.changesLab === true) ? null : 0;
 }
 
-const isOfOtherLab = (action: PaletteAction, lab: string | null): boolean =>
-  lab !== null && action.lab !== undefined && action.lab !== lab;
+const isOfOtherLab = (action: PaletteAction, openLab: string | null): boolean =>
+  openLab !== null && action.lab !== undefined && action.lab !== openLab;
 
 /**
  * Returns the best match of one search word in an entry, or null if there is none. The word can match the entry's
- * title, its group or its keywords (`keywords`), directly or through a synonym. A match has a `score`, and in
- * `matchedIndices` the indices of the matched characters of the title. In `fuzzyScores`, a `whole` word scores more
- * than the `start` of a word, which scores more than a match `inside` a word.
+ * title, its group or its keywords, directly or through a synonym. Matching a whole word scores more than matching its
+ * start, which scores more than a match inside it.
  */
 function findBestMatch(word: string, { title, group, keywords = '' }: PaletteAction): FuzzyMatch | null {
   // The words that the search word is a synonym of, each with the score that it earns if the entry has it.
@@ -104,7 +98,6 @@ function findBestMatch(word: string, { title, group, keywords = '' }: PaletteAct
     // A synonym scores almost like the word itself, so "terminal" finds the shell before an entry that only has
     // "terminals".
     const firstScore = (isWhole ? fuzzyScores.whole : fuzzyScores.start) - synonymCost;
-    // The meant words are ordered best first.
     return meantWords.map((meantWord, index) => [meantWord, firstScore - index * laterMeaningCost] as const);
   });
   const titleMatch = findFuzzyMatch(word, title);

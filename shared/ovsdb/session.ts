@@ -12,17 +12,23 @@ export interface TextStream {
 
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json };
 
+interface RpcMessage {
+  id?: Json;
+  method?: string;
+  params?: Json;
+  result?: Json;
+  error?: Json;
+}
+
 interface PendingCall {
   resolve(result: Json): void;
   reject(error: LabError): void;
   cancelTimeout(): void;
 }
 
-/**
- * Timers, which are injected because code in `shared/` cannot use those of Node or the browser. `after` returns a
- * function that cancels.
- */
+/** Timers, which are injected because code in `shared/` cannot use those of Node or the browser. */
 export interface Timers {
+  /** Calls `run` after a delay. Returns a function that cancels the timer. */
   after(ms: number, run: () => void): () => void;
 }
 
@@ -35,8 +41,8 @@ export class JsonRpcSession {
   readonly #pendingCalls = new Map<number, PendingCall>();
   readonly #parser = new JsonStream();
   #closeReason: string | undefined;
-  #onNotify: (method: string, params: Json) => void = () => {};
-  readonly #onClose = new Set<(reason: string) => void>();
+  #notificationListener: (method: string, params: Json) => void = () => {};
+  readonly #closeListeners = new Set<(reason: string) => void>();
 
   constructor(
     readonly name: string,
@@ -44,7 +50,7 @@ export class JsonRpcSession {
     private readonly timers: Timers,
   ) {
     stream.onText((text) => this.#receive(text));
-    stream.onClose((reason) => this.#end(reason));
+    stream.onClose((reason) => this.#markClosed(reason));
   }
 
   get closed(): boolean {
@@ -52,12 +58,12 @@ export class JsonRpcSession {
   }
 
   onNotify(listener: (method: string, params: Json) => void): void {
-    this.#onNotify = listener;
+    this.#notificationListener = listener;
   }
 
   onClose(listener: (reason: string) => void): void {
     const reason = this.#closeReason;
-    if (reason === undefined) this.#onClose.add(listener);
+    if (reason === undefined) this.#closeListeners.add(listener);
     else listener(reason);
   }
 
@@ -85,7 +91,7 @@ export class JsonRpcSession {
 
   close(): void {
     this.stream.close();
-    this.#end('closed');
+    this.#markClosed('closed');
   }
 
   #receive(text: string): void {
@@ -93,19 +99,18 @@ export class JsonRpcSession {
     try {
       messages = this.#parser.push(text);
     } catch (error) {
-      this.#end(`it sent ${error instanceof RangeError ? error.message : 'invalid JSON'}`);
+      this.#markClosed(`it sent ${error instanceof RangeError ? error.message : 'invalid JSON'}`);
       this.stream.close();
       return;
     }
-    for (const message of messages)
-      this.#handle(message as { id?: Json; method?: string; params?: Json; result?: Json; error?: Json });
+    for (const message of messages) this.#handleMessage(message as RpcMessage);
   }
 
   /** Handles one message from the server: an `echo` request, a notification, or the response to a call. */
-  #handle(message: { id?: Json; method?: string; params?: Json; result?: Json; error?: Json }): void {
+  #handleMessage(message: RpcMessage): void {
     if (message.method === 'echo' && message.id !== null && message.id !== undefined) {
       this.stream.write(JSON.stringify({ id: message.id, result: message.params ?? [], error: null }));
-    } else if (message.method !== undefined) this.#onNotify(message.method, message.params ?? []);
+    } else if (message.method !== undefined) this.#notificationListener(message.method, message.params ?? []);
     else if (typeof message.id === 'number') {
       const pendingCall = this.#pendingCalls.get(message.id);
       if (pendingCall === undefined) return; // The call has timed out.
@@ -120,7 +125,7 @@ export class JsonRpcSession {
   }
 
   /** Marks the session as closed, rejects all pending calls and notifies the listeners. Only the first call counts. */
-  #end(reason: string): void {
+  #markClosed(reason: string): void {
     if (this.closed) return;
     this.#closeReason = reason;
     for (const pendingCall of this.#pendingCalls.values()) {
@@ -128,6 +133,6 @@ export class JsonRpcSession {
       pendingCall.reject(new LabError('source/silent', `${this.name} is closed: ${reason}`));
     }
     this.#pendingCalls.clear();
-    for (const listener of this.#onClose) listener(reason);
+    for (const listener of this.#closeListeners) listener(reason);
   }
 }

@@ -16,8 +16,11 @@ export interface DoctorFindings {
   readonly oldImages: readonly OldImage[];
   readonly snapshots: readonly Snapshot[];
   readonly kernels: readonly { readonly place: string; readonly checks: readonly KernelCheck[] | null }[];
+  /** All engine targets. */
   readonly places?: readonly EngineTargetInfo[];
+  /** With `--clean`: the old images that Quorate has tried to remove. */
   readonly removed?: readonly RemovedImage[];
+  /** With `--clean`: the labs that Quorate has forgotten, because their engine no longer exists. */
   readonly forgotten?: readonly string[];
 }
 

@@ -52,37 +52,36 @@ export async function readDeployInput(
   options: DeployInputOptions,
   pinRecipeVersion = (input: RequestInput) => Promise.resolve(input),
 ): Promise<DeployInput> {
-  const labFilePath = isPathArgument(target) && !isRecipeFolder(target) ? target : null;
+  const isTargetPath = isPathArgument(target);
+  const labFilePath = isTargetPath && !isRecipeFolder(target) ? target : null;
   // A folder must be written as a path: `./my-recipe` rather than `my-recipe`.
-  const isBareFolderName = !isPathArgument(target) && isFolder(target) && ![...cli.recipes.keys()].includes(target);
+  const isBareFolderName = !isTargetPath && isFolder(target) && ![...cli.recipes.keys()].includes(target);
   if (isBareFolderName)
     throw new LabError('input/unknown', `There is no recipe "${target}".`, {
       field: 'recipe',
       fix: `For the folder of this name: \`quorate deploy ./${target}\``,
     });
   const labFile = labFilePath === null ? null : readLabFile(await readFile(cli, labFilePath, 'the lab file'));
-  const fileSettings = await readSettingFiles(cli, options.setFile);
-  const mergedInput = await pinRecipeVersion(withOptions(labFile?.input ?? { recipe: target }, options, fileSettings));
+  const settingsFromFiles = await readSettingFiles(cli, options.setFile);
+  const mergedInput = await pinRecipeVersion(
+    withOptions(labFile?.input ?? { recipe: target }, options, settingsFromFiles),
+  );
   const baseFolder = resolve(labFilePath === null ? '' : dirname(labFilePath));
-  // Applying the options to an empty input shows which fields they set.
-  const { settings = {}, ...optionFields } = withOptions({ recipe: '' }, options, fileSettings);
-  /** The fields that options have set. Errors in them have no position in the lab file. */
-  const fieldsFromOptions = [
-    ...Object.keys(optionFields).filter((field) => field !== 'recipe'),
-    ...Object.keys(settings).map((key) => `settings.${key}`),
-  ];
+
+  /** Errors in these fields have no position in the lab file. */
+  const fieldsFromOptions = listFieldsSetByOptions(options, settingsFromFiles);
   const toCombinedError = (validationErrors: readonly ValidationError[]) =>
     combineValidationErrors(attachSettingFiles(validationErrors, options.setFile), labFilePath);
   if (labFile !== null) {
+    const hasReadableRecipe = labFile.input !== null;
     const validationErrors = checkLabFile(
       labFile,
       { recipes: withBaseDirectory(cli.recipes, baseFolder), takenNames: [] },
-      // `labFile.input` is null if the file names no readable recipe.
-      { input: labFile.input && mergedInput, elsewhere: fieldsFromOptions },
+      { input: hasReadableRecipe ? mergedInput : null, elsewhere: fieldsFromOptions },
     );
     if (validationErrors.length > 0) throw toCombinedError(validationErrors);
   }
-  const usesRecipeFolder = labFile === null ? isPathArgument(target) : isRecipePath(mergedInput.recipe);
+  const usesRecipeFolder = labFile === null ? isTargetPath : isRecipePath(mergedInput.recipe);
   const review = usesRecipeFolder ? await reviewRecipeFolder(cli, resolve(baseFolder, mergedInput.recipe)) : null;
   const input = review === null ? mergedInput : { ...mergedInput, recipe: review.name, recipeVersion: review.hash };
   const addErrorLocation = (error: unknown) => {
@@ -92,11 +91,26 @@ export async function readDeployInput(
   return { input, review, addErrorLocation };
 }
 
-/** Reads a text file, and prints the reader's note about it, if any. @param what names the file in an error message */
-async function readFile(cli: CliContext, path: string, what: string, field?: string): Promise<string> {
-  const read = await readTextFile(path, what, field);
-  if (read.note !== null) printNote(cli, `${path}: ${read.note}`);
-  return read.text;
+/** Lists the fields that the options set, e.g. `nodes` or `settings.tls`, by applying them to an empty input. */
+function listFieldsSetByOptions(
+  options: DeployInputOptions,
+  settingsFromFiles: NonNullable<RequestInput['settings']>,
+): readonly string[] {
+  const { settings = {}, ...otherFields } = withOptions({ recipe: '' }, options, settingsFromFiles);
+  return [
+    ...Object.keys(otherFields).filter((field) => field !== 'recipe'),
+    ...Object.keys(settings).map((key) => `settings.${key}`),
+  ];
+}
+
+/**
+ * Reads a text file, and prints the reader's note about it, if any.
+ * @param description precedes the path in an error message, e.g. `the lab file`
+ */
+async function readFile(cli: CliContext, path: string, description: string, field?: string): Promise<string> {
+  const file = await readTextFile(path, description, field);
+  if (file.note !== null) printNote(cli, `${path}: ${file.note}`);
+  return file.text;
 }
 
 /**
@@ -105,9 +119,9 @@ async function readFile(cli: CliContext, path: string, what: string, field?: str
  */
 async function readSettingFiles(
   cli: CliContext,
-  setFile: readonly string[],
+  setFileArguments: readonly string[],
 ): Promise<NonNullable<RequestInput['settings']>> {
-  const pendingEntries = setFile.map(async (text) => {
+  const pendingEntries = setFileArguments.map(async (text) => {
     const [key, path] = parseSettingOption(text, 'set-file');
     return [key, await readFile(cli, path, `\`${key}\` from`, `settings.${key}`)] as const;
   });
@@ -117,10 +131,12 @@ async function readSettingFiles(
 /** Adds the file name to the validation errors of settings that came from `--set-file`. */
 function attachSettingFiles(
   validationErrors: readonly ValidationError[],
-  setFile: readonly string[],
+  setFileArguments: readonly string[],
 ): readonly ValidationError[] {
   const pathsByField = new Map(
-    setFile.map((text) => parseSettingOption(text, 'set-file')).map(([key, path]) => [`settings.${key}`, path]),
+    setFileArguments
+      .map((text) => parseSettingOption(text, 'set-file'))
+      .map(([key, path]) => [`settings.${key}`, path]),
   );
   return validationErrors.map((error) => {
     const file = pathsByField.get(error.field ?? '');
@@ -132,11 +148,11 @@ function attachSettingFiles(
 function withOptions(
   input: RequestInput,
   options: DeployInputOptions,
-  fileSettings: NonNullable<RequestInput['settings']>,
+  settingsFromFiles: NonNullable<RequestInput['settings']>,
 ): RequestInput {
   const settings = {
     ...input.settings,
-    ...fileSettings,
+    ...settingsFromFiles,
     ...Object.fromEntries(options.set.map((text) => parseSettingOption(text))),
   };
   return {

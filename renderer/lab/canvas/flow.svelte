@@ -24,14 +24,14 @@
 
   /**
    * Draws the Cluster view with xyflow: the nodes, the lines behind them and the labels in front. It handles panning,
-   * zooming, selection and the keyboard, and keeps everything in view until the user pans or zooms.
+   * zooming, selection and the keyboard, and keeps everything visible until the user pans or zooms.
    */
   interface Props {
     onOpenShell: (node: string) => void;
-    onMenu: (node: string, at: { x: number; y: number }) => void;
+    onOpenMenu: (node: string, at: { x: number; y: number }) => void;
     onAddNode: (() => void) | undefined;
   }
-  let { onOpenShell, onMenu, onAddNode }: Props = $props();
+  let { onOpenShell, onOpenMenu, onAddNode }: Props = $props();
 
   const lab = getLab();
   const canvas = getCanvas();
@@ -39,17 +39,17 @@
   const nodeTypes = { card: NodeView };
 
   /**
-   * The lab's view if the lower layer (OVN's logical network or the product's objects, below the nodes) is shown,
-   * otherwise null.
+   * The lab's view if the lower layer is shown, otherwise null. That layer is drawn below the nodes, and has OVN's
+   * logical network or the product's objects.
    */
   const lowerLayerView = $derived(
     lab.layers.logical && canvas.layout.hasLowerLayer && lab.view?.concealed !== true ? lab.view : null,
   );
 
-  let nodes = $state.raw<CardNode[]>([]);
+  let flowNodes = $state.raw<CardNode[]>([]);
   let viewport = $state.raw<Viewport>({ x: 0, y: 0, zoom: 1 });
-  let hasUserMovedView = false;
-  let windowSize = '';
+  let hasUserMovedViewport = false;
+  let lastWindowSize = '';
   let element = $state<HTMLElement | null>(null);
   const reducedMotion = matchMedia('(prefers-reduced-motion: reduce)');
   const getTransition = (): { duration: number } => ({ duration: reducedMotion.matches ? 0 : 240 });
@@ -59,9 +59,9 @@
     const { cards, nodes: selected } = lab;
     const { positions } = canvas;
     const { nodeSize: box } = canvas.layout;
-    nodes = buildFlowNodes(
+    flowNodes = buildFlowNodes(
       { cards, positions, selected, box },
-      untrack(() => nodes),
+      untrack(() => flowNodes),
     );
   });
 
@@ -72,14 +72,15 @@
   // A partition and its healing move all nodes, so the user's earlier pan and zoom are discarded.
   const isPartitioned = $derived(canvas.partitionPicture !== null);
   $effect(() => {
+    // Reading the value makes the effect rerun when it changes.
     void isPartitioned;
-    hasUserMovedView = false;
+    hasUserMovedViewport = false;
   });
 
   // Keep everything in view until the user pans or zooms.
   $effect(() => {
     const fittedViewport = canvas.fit();
-    if (!hasUserMovedView) untrack(() => applyViewport(fittedViewport));
+    if (!hasUserMovedViewport) untrack(() => applyViewport(fittedViewport));
   });
 
   // Makes sure that Tab can always reach one existing node: the selected one, or else the first.
@@ -93,13 +94,16 @@
     if (element === null) return;
     const observer = new ResizeObserver(([entry]) => {
       if (entry === undefined) return;
-      // The controls cover the lower edge.
-      canvas.screen = { width: entry.contentRect.width, height: Math.max(80, entry.contentRect.height - 44) };
+      const controlsHeight = 44;
+      canvas.screen = {
+        width: entry.contentRect.width,
+        height: Math.max(80, entry.contentRect.height - controlsHeight),
+      };
       // When the window's size or the page's zoom changes, fit everything into view again.
       const size = [window.innerWidth, window.innerHeight, window.devicePixelRatio].join(' ');
-      if (size === windowSize) return;
-      windowSize = size;
-      hasUserMovedView = false;
+      if (size === lastWindowSize) return;
+      lastWindowSize = size;
+      hasUserMovedViewport = false;
       void flow.setViewport(canvas.fit());
     });
     observer.observe(element);
@@ -116,46 +120,46 @@
   }
 
   function fit(): void {
-    hasUserMovedView = false;
+    hasUserMovedViewport = false;
     void flow.setViewport(canvas.fit(), getTransition());
   }
 
   function zoomBy(factor: number): void {
-    hasUserMovedView = true;
+    hasUserMovedViewport = true;
     void flow.setZoom(viewport.zoom * factor, getTransition());
   }
 
   function focusNode(name: string): void {
     canvas.focused = name;
     lab.selectNode(name);
-    reveal(name);
+    panToNode(name);
     element?.querySelector<HTMLElement>(`[data-node="${CSS.escape(name)}"]`)?.focus({ preventScroll: true });
   }
 
-  /** Centres the view on a node, unless the node is already fully visible. */
-  function reveal(name: string): void {
-    const at = canvas.positions.get(name);
-    if (at === undefined) return;
-    const x = at.x * viewport.zoom + viewport.x;
-    const y = at.y * viewport.zoom + viewport.y;
+  /** Centres the viewport on a node, unless the node is already fully visible. */
+  function panToNode(name: string): void {
+    const position = canvas.positions.get(name);
+    if (position === undefined) return;
+    const x = position.x * viewport.zoom + viewport.x;
+    const y = position.y * viewport.zoom + viewport.y;
     const halfNodeSize = { x: canvas.nodeScreenSize.width / 2, y: canvas.nodeScreenSize.height / 2 };
     const { width, height } = canvas.screen;
     const isFullyVisible =
       x - halfNodeSize.x >= 0 && y - halfNodeSize.y >= 0 && x + halfNodeSize.x <= width && y + halfNodeSize.y <= height;
     if (isFullyVisible) return;
-    hasUserMovedView = true;
-    void flow.setCenter(at.x, at.y, { zoom: viewport.zoom, ...getTransition() });
+    hasUserMovedViewport = true;
+    void flow.setCenter(position.x, position.y, { zoom: viewport.zoom, ...getTransition() });
   }
 
   function panBy(x: number, y: number): void {
-    hasUserMovedView = true;
+    hasUserMovedViewport = true;
     applyViewport({ ...viewport, x: viewport.x + x, y: viewport.y + y });
   }
 
   // Wrap the props' callbacks in closures, because the props may change.
-  const keys = new CanvasKeys(lab, canvas, {
+  const keyboard = new CanvasKeys(lab, canvas, {
     openShell: (node) => onOpenShell(node),
-    openMenu: (node, at) => onMenu(node, at),
+    openMenu: (node, at) => onOpenMenu(node, at),
     focusNode,
     panBy,
     zoomBy,
@@ -185,13 +189,13 @@
   }
 </script>
 
-<svelte:window onkeydown={(event) => keys.onWindowKeydown(event)} />
+<svelte:window onkeydown={(event) => keyboard.onWindowKeydown(event)} />
 
 <!-- svelte-ignore a11y_no_noninteractive_element_interactions -->
 <div
   class="canvas"
   bind:this={element}
-  onkeydown={(event) => keys.onkeydown(event)}
+  onkeydown={(event) => keyboard.onkeydown(event)}
   {ondblclick}
   {onfocusin}
   style="--inverse:{canvas.contentScale};--node-width:{canvas.nodeScreenSize.width}px;--node-height:{canvas
@@ -200,7 +204,7 @@
   aria-label="Nodes and networks"
 >
   <SvelteFlow
-    bind:nodes
+    bind:nodes={flowNodes}
     bind:viewport
     {nodeTypes}
     edges={[]}
@@ -222,7 +226,7 @@
     proOptions={{ hideAttribution: true }}
     onmovestart={(event) => {
       // Moves made by code have no event.
-      if (event !== null) hasUserMovedView = true;
+      if (event !== null) hasUserMovedViewport = true;
     }}
     onpaneclick={() => lab.deselect()}
     onnodeclick={({ node, event }) => {
@@ -234,12 +238,12 @@
       event.preventDefault();
       canvas.focused = node.id;
       if (!lab.nodes.includes(node.id)) lab.selectNode(node.id);
-      onMenu(node.id, { x: event.clientX, y: event.clientY });
+      onOpenMenu(node.id, { x: event.clientX, y: event.clientY });
     }}
     onnodepointerenter={({ node }) => (canvas.hovered = node.id)}
     onnodepointerleave={() => (canvas.hovered = null)}
     onnodedragstop={({ nodes: moved }) => canvas.moveNodes(moved.map((node) => [node.id, node.position]))}
-    onselectionend={() => lab.selectNodes(nodes.filter((node) => node.selected === true).map((node) => node.id))}
+    onselectionend={() => lab.selectNodes(flowNodes.filter((node) => node.selected === true).map((node) => node.id))}
   >
     <ViewportPortal target="back">
       {#if canvas.partitionPicture === null}

@@ -4,8 +4,8 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import { getQuorum } from '../../../shared/verdict/quorum.ts';
 
 /**
- * Chooses the node on which the first steps open a shell. It is the second member, to show that commands work on every
- * node. Returns null for a lab without members.
+ * Chooses the node on which the first steps (the suggestions for a new user) open a shell. It is the second member, to
+ * show that commands work on every node. Returns null for a lab without members.
  */
 export function chooseFirstShellNode({ nodes }: LabView): string | null {
   const members = nodes.filter(({ auxiliary }) => auxiliary === undefined);
@@ -15,7 +15,7 @@ export function chooseFirstShellNode({ nodes }: LabView): string | null {
 /**
  * Chooses the node that the first steps suggest breaking. In order of preference:
  * 1. The leader of a database with automatic failover, because there is then a failover to watch.
- * 2. A member that does not lead a database without automatic failover.
+ * 2. A member whose loss needs no promotion by hand.
  * 3. Any other member.
  * 4. The node with the user's shell, which the first three choices leave out.
  */

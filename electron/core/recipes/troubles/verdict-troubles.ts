@@ -11,13 +11,13 @@ import {
 } from './claims.ts';
 import type { FaultStep, Trouble, NodeSelector } from './trouble.ts';
 
-// Building blocks for troubles that test the verdict rather than the advice. Such a trouble is not repaired. Instead,
-// its `sequel` of further kills confirms what the verdict predicted.
-//
-// `expect` is the expected verdict: a margin as a number, `followers` if only a follower can be lost, or `no-writes`.
-// `claims` are assertions that must eventually hold, and `invariants` are assertions that must hold all the time.
+// Building blocks for troubles that test the verdict (the headline) rather than the advice. Such a trouble is not
+// repaired. Instead, its `sequel` of further kills confirms what the verdict predicted.
 
-/** The verdict that a trouble must cause, and the kills that confirm it. */
+/**
+ * The verdict that a trouble must cause, and the kills that confirm it. `expect` is the margin as a number, `followers`
+ * if only a follower can be lost, or `no-writes`. `claims` are further assertions that must eventually hold.
+ */
 export type MarginExpectation = Pick<Trouble, 'expect' | 'claims' | 'stableMs' | 'sequel'>;
 
 /** Writes survive the loss of any node. */
@@ -31,42 +31,45 @@ export const survivesOnlyFollowers: MarginExpectation = {
 };
 
 /** Writes work, but would stop with the loss of any of these nodes. */
-export const dependsOnNodes = (...remaining: readonly NodeSelector[]): MarginExpectation => ({
+export const dependsOnNodes = (...criticalNodes: readonly NodeSelector[]): MarginExpectation => ({
   expect: 0,
-  claims: [cannotLose(...remaining)],
+  claims: [cannotLose(...criticalNodes)],
   // If only the leader is left, killing it would leave no node for the client to run on.
-  sequel: remaining.length === 1 && remaining[0] === 'leader' ? [] : [{ kill: 'leader', survives: false }],
+  sequel: criticalNodes.length === 1 && criticalNodes[0] === 'leader' ? [] : [{ kill: 'leader', survives: false }],
 });
 
 /** Writes fail already. */
 export const expectsOutage: MarginExpectation = { expect: 'no-writes', sequel: [] };
 
 /**
- * For manual promotion: writes stop when the primary is lost, and resume without data loss once the script `promote`
- * has run on the second follower (`other`).
- * @param inSync how many replicas must be able to take over
- * @param followerIs the state of the first follower after the trouble is staged
+ * For manual promotion: writes stop when the primary is lost, and resume without data loss once `promoteScript` has run
+ * on the second follower (`other`).
+ * @param inSyncCount how many replicas must be able to take over
+ * @param followerState the state of the first follower after the trouble is staged
  */
 export const resumesAfterPromotion = (
-  promote: string,
-  inSync: number,
-  followerIs: 'running' | 'lost',
+  promoteScript: string,
+  inSyncCount: number,
+  followerState: 'running' | 'lost',
 ): MarginExpectation => ({
   expect: 'followers',
-  claims: [replicasInSync(inSync), canLose('other')],
+  claims: [replicasInSync(inSyncCount), canLose('other')],
   sequel: [
-    ...(followerIs === 'running' ? [{ kill: 'follower', survives: true } as const] : []),
+    ...(followerState === 'running' ? [{ kill: 'follower', survives: true } as const] : []),
     { kill: 'leader', survives: false },
-    { on: 'other', run: promote },
+    { on: 'other', run: promoteScript },
     { writeOn: ['other'] },
   ],
 });
+
+/** Expects that there is a warning, whichever it is. */
+const anyWarning = {};
 
 type Staging = Pick<Trouble, 'name' | 'title' | 'nodes' | 'settings' | 'stage'>;
 
 interface MarginTrouble extends Staging {
   readonly margin: MarginExpectation;
-  /** The warning that names the cause. If unset, no warning may blame a server. */
+  /** The warning that names the cause. If unset, the lab may stay healthy, and no warning may blame a server. */
   readonly warning?: WarningCode;
   /** Other warnings that are allowed, because they are true at least for a moment. */
   readonly allowedWarnings?: readonly WarningCode[];
@@ -75,17 +78,16 @@ interface MarginTrouble extends Staging {
 /** Builds a trouble whose margin (how many more nodes the lab can lose) is confirmed by one more kill. */
 export function marginTrouble({ margin, warning, allowedWarnings = [], ...staging }: MarginTrouble): Trouble {
   const invariants = [noOtherCause([warning ?? [], allowedWarnings].flat())];
-  // `says` is the expected warning. Without one, the lab may stay healthy (`mayHeal`).
   if (warning !== undefined) return { ...staging, ...margin, invariants, says: { code: warning } };
   const claims = [...(margin.claims ?? []), noServerWarning(allowedWarnings)];
-  return { ...staging, ...margin, invariants, claims, says: {}, mayHeal: true };
+  return { ...staging, ...margin, invariants, claims, says: anyWarning, mayHeal: true };
 }
 
 interface ExactTrouble extends Staging, MarginExpectation, Pick<Trouble, 'slowdown'> {
   readonly headline: string;
   /** The complete list of expected warnings. The default is `link/cut`. */
   readonly warnings?: readonly WarningCode[];
-  /** See {@link onlyWarnings}. */
+  /** Further warnings that may appear as effects of the expected ones; see {@link onlyWarnings}. */
   readonly symptoms?: readonly WarningCode[];
 }
 
@@ -100,9 +102,9 @@ export function exactTrouble({
   claims = [],
   ...overrides
 }: ExactTrouble): Trouble {
+  const expectsHealthyLab = warnings.length === 0;
   return {
-    // `{}` expects some warning, and null expects a healthy lab.
-    says: warnings.length === 0 ? null : {},
+    says: expectsHealthyLab ? null : anyWarning,
     claims: [headlineHas(headline), onlyWarnings(warnings, symptoms), ...claims],
     invariants: [noRestartForLinks],
     stableMs: 8000,

@@ -5,14 +5,14 @@ import type { YamlFault, YamlText } from '../yaml-text.ts';
 /** The maximum size of a file with its aliases expanded. Ten lines of nested aliases can stand for gigabytes. */
 const maxExpandedCharacters = 256 * 1024;
 
-interface Part {
+interface TreeNodeBase {
   readonly at: TextPosition;
   /** Roughly the number of the node's characters, with aliases expanded. */
   readonly size: number;
 }
 
 /** A scalar value. */
-export interface YamlLeaf extends Part {
+export interface YamlLeaf extends TreeNodeBase {
   readonly kind: 'leaf';
   /** The parsed value. Null if nothing is written there. */
   readonly value: unknown;
@@ -28,15 +28,18 @@ export interface YamlBranch {
 }
 
 /** A map, with its entries in the order of the file. */
-export interface YamlMapTree extends Part {
+export interface YamlMapTree extends TreeNodeBase {
   readonly kind: 'map';
   readonly entries: ReadonlyMap<string, YamlBranch>;
-  /** Whether the map is written in flow style, between braces. */
+  /** Whether the map is written between braces. */
   readonly inBraces: boolean;
 }
 
-/** A YAML node whose aliases and merges (`<<`) are resolved, with the position of each part. */
-export type YamlTree = YamlLeaf | YamlMapTree | (Part & { readonly kind: 'list'; readonly items: readonly YamlTree[] });
+/** A YAML node whose aliases and merges (`<<`) are resolved, with the position of each value. */
+export type YamlTree =
+  | YamlLeaf
+  | YamlMapTree
+  | (TreeNodeBase & { readonly kind: 'list'; readonly items: readonly YamlTree[] });
 
 /** The keys and indexes that lead to a value. */
 export type YamlPath = readonly (string | number)[];
@@ -48,8 +51,8 @@ export type YamlPath = readonly (string | number)[];
  */
 export function buildYamlTree(yaml: YamlText): { readonly tree: YamlTree; readonly faults: readonly YamlFault[] } {
   const anchors = new Map<string, YamlTree>();
-  const faults: YamlFault[] = [];
-  const refuse = (at: TextPosition, message: string, fix: string) => faults.push({ at, message, fix });
+  const errors: YamlFault[] = [];
+  const addError = (at: TextPosition, message: string, fix: string) => errors.push({ at, message, fix });
   const emptyLeaf = (at: TextPosition): YamlLeaf => ({
     kind: 'leaf',
     at,
@@ -58,22 +61,22 @@ export function buildYamlTree(yaml: YamlText): { readonly tree: YamlTree; readon
     text: '',
     scalar: null,
   });
-  const sumSizes = (parts: readonly YamlTree[]) => parts.reduce((size, part) => size + part.size, 1);
-  let aliasedSize = 0;
+  const sumSizes = (children: readonly YamlTree[]) => children.reduce((size, child) => size + child.size, 1);
+  let expandedAliasSize = 0;
 
   /** Returns the tree of an anchor, or an empty leaf if it is unknown or aliases have exceeded the size limit. */
   function resolveAlias(name: string, at: TextPosition): YamlTree {
     const tree = anchors.get(name);
     if (tree === undefined) {
       const fix = `Write \`&${name}\` before the value that it repeats. If the \`*\` is part of a text, put that in quotes.`;
-      refuse(at, `No value above this line has the anchor \`&${name}\`.`, fix);
+      addError(at, `No value above this line has the anchor \`&${name}\`.`, fix);
       return emptyLeaf(at);
     }
-    const wasWithinLimit = aliasedSize <= maxExpandedCharacters;
-    aliasedSize += tree.size;
-    if (aliasedSize <= maxExpandedCharacters) return tree;
+    const wasWithinLimit = expandedAliasSize <= maxExpandedCharacters;
+    expandedAliasSize += tree.size;
+    if (expandedAliasSize <= maxExpandedCharacters) return tree;
     const message = `With its aliases written out, the file has more than ${maxExpandedCharacters / 1024} KiB.`;
-    if (wasWithinLimit) refuse(at, message, 'Repeat less with aliases.');
+    if (wasWithinLimit) addError(at, message, 'Repeat less with aliases.');
     return emptyLeaf(at);
   }
 
@@ -81,45 +84,43 @@ export function buildYamlTree(yaml: YamlText): { readonly tree: YamlTree; readon
     const entries = new Map<string, YamlBranch>();
     for (const { key, keyNode, value } of yaml.entries(map)) {
       const at = yaml.getPosition(keyNode);
-      const tree = build(value, at);
+      const tree = buildTree(value, at);
       if (key !== '<<') entries.set(key, { at, value: tree });
-      else for (const merged of tree.kind === 'list' ? tree.items : [tree]) merge(entries, merged, at);
+      else for (const merged of tree.kind === 'list' ? tree.items : [tree]) mergeEntries(entries, merged, at);
     }
     return entries;
   }
 
   /**
-   * Adds the keys of a merged map that are not there yet. A non-map is only reported if no other fault can be its
-   * cause.
+   * Adds the keys of a merged map that are not there yet. Merging anything else is only reported if there is no earlier
+   * error, which could be its cause.
    */
-  function merge(entries: Map<string, YamlBranch>, merged: YamlTree, at: TextPosition): void {
+  function mergeEntries(entries: Map<string, YamlBranch>, merged: YamlTree, at: TextPosition): void {
     if (merged.kind === 'map') {
       for (const [key, branch] of merged.entries) if (!entries.has(key)) entries.set(key, branch);
-    } else if (faults.length === 0) refuse(at, '`<<` can only take over the keys of a map.', 'Write `<<: *NAME`.');
+    } else if (errors.length === 0) addError(at, '`<<` can only take over the keys of a map.', 'Write `<<: *NAME`.');
   }
 
-  /**
-   * Builds the tree of any node, and records its anchor. `fallbackAt` is the position for a value that is not written.
-   */
-  function build(node: unknown, fallbackAt: TextPosition): YamlTree {
+  /** Builds the tree of any node, and records its anchor. @param fallbackPosition the position of an empty value */
+  function buildTree(node: unknown, fallbackPosition: TextPosition): YamlTree {
     if (isAlias(node)) return resolveAlias(node.source, yaml.getPosition(node));
-    if (!isMap(node) && !isSeq(node) && !isScalar(node)) return emptyLeaf(fallbackAt);
-    const tree = buildNode(node, fallbackAt);
+    if (!isMap(node) && !isSeq(node) && !isScalar(node)) return emptyLeaf(fallbackPosition);
+    const tree = buildCollectionOrScalar(node, fallbackPosition);
     if (node.anchor !== undefined) anchors.set(node.anchor, tree);
     return tree;
   }
 
-  function buildNode(node: unknown, fallbackAt: TextPosition): YamlTree {
+  function buildCollectionOrScalar(node: unknown, fallbackPosition: TextPosition): YamlTree {
     const at = yaml.getPosition(node);
     if (isSeq(node)) {
-      const items = node.items.map((item) => build(item, at));
+      const items = node.items.map((item) => buildTree(item, at));
       return { kind: 'list', at, size: sumSizes(items), items };
     }
     if (isScalar(node)) {
       const text = typeof node.value === 'string' ? node.value : (node.source ?? '');
       return {
         kind: 'leaf',
-        at: text === '' ? fallbackAt : at,
+        at: text === '' ? fallbackPosition : at,
         size: text.length + 1,
         value: node.value,
         text,
@@ -131,7 +132,7 @@ export function buildYamlTree(yaml: YamlText): { readonly tree: YamlTree; readon
     return { kind: 'map', at, size, entries, inBraces: isMap(node) && node.flow === true };
   }
 
-  return { tree: build(yaml.map, yaml.getPosition(null)), faults };
+  return { tree: buildTree(yaml.map, yaml.getPosition(null)), faults: errors };
 }
 
 /** Returns the node at this path with the position of its key, or else its nearest existing ancestor. */

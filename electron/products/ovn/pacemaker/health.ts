@@ -18,7 +18,7 @@ import { waitForPort } from '../workloads/demo-ports.ts';
 export function waitForPromotionStep(
   executingNode: string,
   nodes: readonly string[],
-  ip: string,
+  masterIp: string,
   settings: PacemakerSettings,
 ): StepOf<'wait'> {
   // Unlike `ovn-nbctl --timeout`, `ovsdb-client wait` retries if the connection is refused.
@@ -33,7 +33,7 @@ export function waitForPromotionStep(
       schema,
       'connected',
     );
-  const { nb, sb } = formatMasterRemotes(ip, settings);
+  const { nb, sb } = formatMasterRemotes(masterIp, settings);
   return {
     kind: 'wait',
     id: 'promoted',
@@ -50,8 +50,8 @@ export function waitForPromotionStep(
   };
 }
 
-/** A step that waits until all databases and chassis work and, with `demo`, the workload ports are bound. */
-export function pacemakerHealthStep(nodes: readonly string[], demo: boolean): StepOf<'wait'> {
+/** A step that waits until all databases and chassis work, and the ports of any demo workloads are bound. */
+export function pacemakerHealthStep(nodes: readonly string[], hasDemoWorkloads: boolean): StepOf<'wait'> {
   return {
     kind: 'wait',
     id: 'health',
@@ -60,21 +60,25 @@ export function pacemakerHealthStep(nodes: readonly string[], demo: boolean): St
     unmet: (view) =>
       describeMissingPacemakerHealth(view, nodes) ??
       describeMissingChassis(view, nodes) ??
-      (demo ? describeUnboundPorts(view, nodes) : null),
+      (hasDemoWorkloads ? describeUnboundPorts(view, nodes) : null),
     script: nodes.flatMap((node) => [
       on(node, 'ovn-sbctl', '--timeout=60', 'wait-until', 'chassis', node),
-      ...(demo ? [waitForPort(node)] : []),
+      ...(hasDemoWorkloads ? [waitForPort(node)] : []),
     ]),
   };
 }
 
 /**
- * Returns a step that writes to both databases through the balancer: `sync` writes a number to the Northbound, which
- * northd copies to the Southbound. Returns no step without a balancer.
+ * Returns a step that writes to both databases through the balancer: `ovn-nbctl sync` writes a number to the
+ * Northbound, which northd copies to the Southbound. Returns no step without a balancer.
  */
-export function balancerWriteSteps(executingNode: string, ip: string, settings: PacemakerSettings): readonly Step[] {
+export function balancerWriteSteps(
+  executingNode: string,
+  masterIp: string,
+  settings: PacemakerSettings,
+): readonly Step[] {
   if (!settings.hasLoadBalancer) return [];
-  const { nb } = formatMasterRemotes(ip, settings);
+  const { nb } = formatMasterRemotes(masterIp, settings);
   return [
     commandsStep(
       'write',
@@ -104,7 +108,7 @@ export function describeMissingPacemakerHealth(view: LabView, nodes: readonly st
 
 /** Lists the nodes on which the databases are promoted, as each node itself reports. */
 export function listPromotedNodes(view: LabView): readonly string[] {
-  // An entity is a Pacemaker resource, and `on` lists its state on each node.
+  // An entity is a Pacemaker resource, and its field `on` lists its state on each node.
   const entity = view.entities?.entities.find(({ name }) => name === ovndbResource);
   return (entity?.on ?? []).filter(({ state }) => state === 'Promoted').map(({ node }) => node);
 }
@@ -116,27 +120,27 @@ export function listPromotedNodes(view: LabView): readonly string[] {
 export function describeMissingPromotion(view: LabView): string | null {
   const missingResponse = describeUnresponsivePacemaker(view);
   if (missingResponse !== null) return missingResponse;
-  const promoted = listPromotedNodes(view);
-  if (promoted.length === 0) return `${ovndbResource} is not promoted on any node yet`;
-  if (promoted.length > 1) return `${ovndbResource} is promoted on ${promoted.join(' and ')}`;
-  if (hasBalancer(view.request)) return describeWrongBalancing(view, promoted[0] ?? '');
-  const address = view.entities?.entities.find(({ name }) => name === virtualIpResource);
-  const hosts = (address?.on ?? []).filter(({ state }) => state === 'Started').map(({ node }) => node);
-  if (hosts.length === 1 && hosts[0] === promoted[0]) return null;
-  return `${virtualIpResource} is ${hosts.length === 0 ? 'not on any node yet' : `on ${hosts.join(' and ')}`}`;
+  const promotedNodes = listPromotedNodes(view);
+  if (promotedNodes.length === 0) return `${ovndbResource} is not promoted on any node yet`;
+  if (promotedNodes.length > 1) return `${ovndbResource} is promoted on ${promotedNodes.join(' and ')}`;
+  if (hasBalancer(view.request)) return describeWrongBalancing(view, promotedNodes[0] ?? '');
+  const virtualIp = view.entities?.entities.find(({ name }) => name === virtualIpResource);
+  const virtualIpNodes = (virtualIp?.on ?? []).filter(({ state }) => state === 'Started').map(({ node }) => node);
+  if (virtualIpNodes.length === 1 && virtualIpNodes[0] === promotedNodes[0]) return null;
+  return `${virtualIpResource} is ${virtualIpNodes.length === 0 ? 'not on any node yet' : `on ${virtualIpNodes.join(' and ')}`}`;
 }
 
 /**
  * Returns null if the balancer sends the clients of each backend to the promoted node, otherwise where it sends them.
  */
-function describeWrongBalancing(view: LabView, promoted: string): string | null {
+function describeWrongBalancing(view: LabView, promotedNode: string): string | null {
   for (const { name, short } of haproxyBackends) {
-    const backend = view.entities?.entities.find((one) => one.kind === 'backend' && one.name === name);
-    const hosts = (backend?.on ?? []).map(({ node }) => node);
-    if (hosts.length === 1 && hosts[0] === promoted) continue;
-    return hosts.length === 0
+    const backend = view.entities?.entities.find((entity) => entity.kind === 'backend' && entity.name === name);
+    const targetNodes = (backend?.on ?? []).map(({ node }) => node);
+    if (targetNodes.length === 1 && targetNodes[0] === promotedNode) continue;
+    return targetNodes.length === 0
       ? `the balancer has no server for ${short} yet`
-      : `the balancer sends clients of ${short} to ${hosts.join(' and ')}`;
+      : `the balancer sends clients of ${short} to ${targetNodes.join(' and ')}`;
   }
   return null;
 }
@@ -147,19 +151,19 @@ function describeWrongBalancing(view: LabView, promoted: string): string | null 
  * replicates nothing.
  */
 export function describeUnsyncedServers(view: LabView, nodes: readonly string[]): string | null {
-  const promoted = listPromotedNodes(view)[0];
+  const promotedNode = listPromotedNodes(view)[0];
   // The protocol `ovsdb-sync` selects OVN's active-backup databases, and leaves out Corosync.
   for (const database of view.databases.filter(({ protocol }) => protocol === 'ovsdb-sync')) {
     for (const node of nodes) {
-      const replica = database.replicas.find((one) => one.node === node);
+      const replica = database.replicas.find((candidate) => candidate.node === node);
       if (replica === undefined || !replica.answers) return `${database.short} on ${node} does not respond yet`;
-      const expected = node === promoted ? 'active' : 'backup';
-      if (replica.role !== expected)
-        return `${database.short} on ${node} is ${replica.role ?? 'not known'}, not ${expected} yet`;
+      const expectedRole = node === promotedNode ? 'active' : 'backup';
+      if (replica.role !== expectedRole)
+        return `${database.short} on ${node} is ${replica.role ?? 'not known'}, not ${expectedRole} yet`;
       const replication = getReplicationStatus(replica, database);
       if (replication !== null && replication.state !== 'follows')
         return `${database.short} on ${node}: ${replication.why === '' ? (replica.status ?? replication.state) : replication.why}`;
-      if (expected === 'backup' && replica.sync?.behind == null)
+      if (expectedRole === 'backup' && replica.sync?.behind == null)
         return `${database.short} on ${node} has not been compared with the active copy yet`;
     }
   }

@@ -24,38 +24,38 @@ const colourByTone = { plain: 'ink-2', idle: 'ink-3', fault: 'danger' } satisfie
   NetworkObjectStatus['tone'],
   ColourToken
 >;
-const scaled = (font: DiagramFont, scale: number): DiagramFont => ({ ...font, size: font.size * scale });
+const scaleFont = (font: DiagramFont, scale: number): DiagramFont => ({ ...font, size: font.size * scale });
 const joinParts = (...parts: string[]) => parts.filter(Boolean).join(', ');
 
 /**
  * Draws a box of the Network view (a switch or router) as SVG shapes: its frame, its header and its rows. When the
- * picture is zoomed out far, the box has only its frame and name. A row is either a port, or a summary without an id
- * (of the rules, or of hidden ports). The header and each port row are targets, which the user can select. A hop is a
- * numbered step of the traced packet at the box or at one of its rows.
+ * picture is zoomed out far, the box has only its frame and name. A row is either a port, or a summary of the rules or
+ * of hidden ports. The header and each port row are targets, which the user can select. A hop is a numbered step of the
+ * traced packet at the box or at one of its rows.
  * @param scale the factor by which texts and lines are enlarged, so that they keep their size on the screen when the
  *   picture is zoomed out. Infinity omits texts.
  */
 export function drawDiagramBox(box: DiagramBox, bounds: DiagramRect, scale: number): DiagramFigure {
-  const hasRows = scale <= maxRowScale;
+  const showsRows = scale <= maxRowScale;
   const cornerRadius = box.kind === 'router' ? 24 : 8;
   const outline = buildRoundedRectPath(bounds, cornerRadius);
-  const head = hasRows ? { ...bounds, height: boxMeasures.head[box.kind] } : bounds;
-  const rows = hasRows ? drawRows(box, bounds, scale) : [];
+  const headerRect = showsRows ? { ...bounds, height: boxMeasures.head[box.kind] } : bounds;
+  const rows = showsRows ? drawRows(box, bounds, scale) : [];
   const detail = getDetail(box);
   const accessibleName = joinParts(`${words.box[box.kind]} ${box.name}`, detail.text);
-  const divider = { d: `M${bounds.x} ${head.y + head.height}h${bounds.width}`, stroke: toPaint('line') };
-  const drawHead = box.kind === 'router' ? drawRouterHead : drawSwitchHead;
-  const headShapes = hasRows ? drawHead({ ...box, detail }, head, scale) : drawNameOnly(box, bounds, scale);
+  const divider = { d: `M${bounds.x} ${headerRect.y + headerRect.height}h${bounds.width}`, stroke: toPaint('line') };
+  const drawHeader = box.kind === 'router' ? drawRouterHeader : drawSwitchHeader;
+  const headerShapes = showsRows ? drawHeader({ ...box, detail }, headerRect, scale) : drawNameOnly(box, bounds, scale);
   // Only port rows have a `key` and become targets. Summary rows are plain shapes.
   return {
     outline,
     shapes: [
-      drawFrame(box, outline, hasRows, scale),
+      drawFrame(box, outline, showsRows, scale),
       ...(rows.length === 0 ? [] : [{ tag: 'path', attributes: divider } as const]),
       ...rows.flatMap((row) => ('key' in row ? [] : row.shapes)),
     ],
     targets: [
-      { key: box.id, ids: [box.id], name: accessibleName, bounds: head, shapes: headShapes },
+      { key: box.id, ids: [box.id], name: accessibleName, bounds: headerRect, shapes: headerShapes },
       ...rows.filter((row) => 'key' in row),
     ],
   };
@@ -75,17 +75,17 @@ function getDetail({ hop, detail }: DiagramBox): NetworkObjectStatus {
 /**
  * Draws a box's frame. If its rows are not drawn, the frame's colour shows their faults, trace hops and search matches.
  */
-function drawFrame(box: DiagramBox, outline: string, hasRows: boolean, scale: number): SvgShape {
-  const undrawnParts = hasRows ? [] : [box, ...box.rows];
-  const isPassed = undrawnParts.some(({ hop }) => hop?.state === 'passed');
+function drawFrame(box: DiagramBox, outline: string, showsRows: boolean, scale: number): SvgShape {
+  const undrawnParts = showsRows ? [] : [box, ...box.rows];
+  const isOnTracePath = undrawnParts.some(({ hop }) => hop?.state === 'passed');
   const hasFault =
-    !hasRows && [box.detail, ...box.rows.map(({ status }) => status)].some(({ tone }) => tone === 'fault');
+    !showsRows && [box.detail, ...box.rows.map(({ status }) => status)].some(({ tone }) => tone === 'fault');
   // Do not colour a faulty box red if the trace passes it, because that would suggest that the packet was dropped here.
-  const isFaulty = undrawnParts.some(({ hop }) => hop?.state === 'dropped') || (hasFault && !isPassed);
-  const isHighlighted = isPassed || undrawnParts.some(({ isSearchMatch }) => isSearchMatch);
+  const isDrawnAsFaulty = undrawnParts.some(({ hop }) => hop?.state === 'dropped') || (hasFault && !isOnTracePath);
+  const isHighlighted = isOnTracePath || undrawnParts.some(({ isSearchMatch }) => isSearchMatch);
   const isUnknown = undrawnParts.some(({ hop }) => hop?.state === 'unknown');
   let [fill, stroke] = ['surface', 'edge'];
-  if (isFaulty) [fill, stroke] = ['danger-soft', 'danger-line'];
+  if (isDrawnAsFaulty) [fill, stroke] = ['danger-soft', 'danger-line'];
   else if (isUnknown) [fill, stroke] = ['warn-soft', 'warn'];
   else if (isHighlighted) [fill, stroke] = ['accent-soft', 'accent'];
   return {
@@ -96,7 +96,7 @@ function drawFrame(box: DiagramBox, outline: string, hasRows: boolean, scale: nu
 
 /** Draws the name in the centre of a box without rows. Draws nothing if the text would be much taller than the box. */
 function drawNameOnly({ kind, name }: DiagramBox, bounds: DiagramRect, scale: number): readonly SvgShape[] {
-  const font = scaled(kind === 'router' ? diagramFonts.bold : diagramFonts.plain, scale);
+  const font = scaleFont(kind === 'router' ? diagramFonts.bold : diagramFonts.plain, scale);
   if (font.size > bounds.height + 8) return [];
   return [
     textShape(truncateMiddle(name, font, bounds.width - 2 * padding), getRectCentre(bounds), font, 'ink', 'middle'),
@@ -104,7 +104,7 @@ function drawNameOnly({ kind, name }: DiagramBox, bounds: DiagramRect, scale: nu
 }
 
 /** Draws the numbered circle of a trace hop or, without one, the icon. */
-function drawMark(
+function drawHopOrIcon(
   hop: DiagramHop | null,
   name: NetworkIconName,
   at: DiagramPoint,
@@ -133,7 +133,7 @@ const inset = ({ x, y, width, height }: DiagramRect, dx: number, dy: number): Di
   height: height - 2 * dy,
 });
 
-/** Returns a row's icon size, the x coordinate of the icon's centre, and the x coordinate at which its text starts. */
+/** Returns a row's icon size, and where its icon and its text are. */
 function getColumns(x: number, scale: number) {
   const unscaledSize = 14;
   const size = unscaledSize * Math.min(scale, 1.4);
@@ -142,23 +142,23 @@ function getColumns(x: number, scale: number) {
 }
 
 /** Draws a switch's header in one line: the icon, the name and, if it fits, the right-aligned detail text. */
-function drawSwitchHead(
+function drawSwitchHeader(
   { name, detail, hop, isSearchMatch }: DiagramBox,
-  head: DiagramRect,
+  headerRect: DiagramRect,
   scale: number,
 ): readonly SvgShape[] {
-  const { y } = getRectCentre(head);
-  const columns = getColumns(head.x, scale);
-  const rightEdge = head.x + head.width - padding;
-  const font = scaled(diagramFonts.switch, scale);
+  const { y } = getRectCentre(headerRect);
+  const columns = getColumns(headerRect.x, scale);
+  const rightEdge = headerRect.x + headerRect.width - padding;
+  const font = scaleFont(diagramFonts.switch, scale);
   const isDetailAnAddress = /\d/.test(detail.text);
-  const detailFont = scaled(isDetailAnAddress ? diagramFonts.mono : diagramFonts.plain, scale);
+  const detailFont = scaleFont(isDetailAnAddress ? diagramFonts.mono : diagramFonts.plain, scale);
   const title = truncateMiddle(name, font, rightEdge - columns.text);
   const isDetailFitting =
     columns.text + estimateTextWidth(title, font) + gap + estimateTextWidth(detail.text, detailFont) <= rightEdge;
   return [
-    ...(isSearchMatch ? [rectShape(inset(head, 3, 3), 5, 'accent-soft')] : []),
-    ...drawMark(hop, 'switch', { x: columns.icon, y }, columns.size, 'ink-2'),
+    ...(isSearchMatch ? [rectShape(inset(headerRect, 3, 3), 5, 'accent-soft')] : []),
+    ...drawHopOrIcon(hop, 'switch', { x: columns.icon, y }, columns.size, 'ink-2'),
     textShape(title, { x: columns.text, y }, font, 'ink'),
     ...(isDetailFitting
       ? [textShape(detail.text, { x: rightEdge, y }, detailFont, colourByTone[detail.tone], 'end')]
@@ -167,31 +167,31 @@ function drawSwitchHead(
 }
 
 /** Draws a router's header: the icon on a disc, and beside it the name above the detail text. */
-function drawRouterHead(
+function drawRouterHeader(
   { name, detail, hop, isSearchMatch }: DiagramBox,
-  head: DiagramRect,
+  headerRect: DiagramRect,
   scale: number,
 ): readonly SvgShape[] {
-  const { y } = getRectCentre(head);
-  const iconCentre = { x: head.x + 27, y };
+  const { y } = getRectCentre(headerRect);
+  const iconCentre = { x: headerRect.x + 27, y };
   // The icon has a square as wide as the header is tall, and the texts start after that square.
-  const x = head.x + boxMeasures.head.router;
-  const textWidth = head.x + head.width - padding - x;
-  const font = scaled(diagramFonts.router, Math.max(1, scale * 0.85));
-  const detailFont = scaled(diagramFonts.plain, scale);
+  const x = headerRect.x + boxMeasures.head.router;
+  const textWidth = headerRect.x + headerRect.width - padding - x;
+  const font = scaleFont(diagramFonts.router, Math.max(1, scale * 0.85));
+  const detailFont = scaleFont(diagramFonts.plain, scale);
   // Drop parts from the end of the detail text until it fits.
   const detailParts = detail.text.split(' · ');
-  const shortenedTexts = detailParts.map((_, omitted) =>
-    detailParts.slice(0, detailParts.length - omitted).join(' · '),
+  const shortenedTexts = detailParts.map((_, omittedCount) =>
+    detailParts.slice(0, detailParts.length - omittedCount).join(' · '),
   );
   const text =
     shortenedTexts.find((candidate) => estimateTextWidth(candidate, detailFont) <= textWidth) ??
     truncateMiddle(detail.text, detailFont, textWidth);
   const lineOffset = 7 + 2.5 * scale;
   return [
-    ...(isSearchMatch ? [rectShape(inset(head, 3, 3), 21, 'accent-soft')] : []),
+    ...(isSearchMatch ? [rectShape(inset(headerRect, 3, 3), 21, 'accent-soft')] : []),
     { tag: 'circle', attributes: { cx: iconCentre.x, cy: y, r: 18, fill: toPaint('hover') } },
-    ...drawMark(hop, 'router', iconCentre, 20, 'ink-2'),
+    ...drawHopOrIcon(hop, 'router', iconCentre, 20, 'ink-2'),
     textShape(truncateMiddle(name, font, textWidth), { x, y: y - lineOffset }, font, 'ink'),
     textShape(text, { x, y: y + lineOffset }, detailFont, colourByTone[detail.tone]),
   ];
@@ -207,9 +207,9 @@ function drawRows(
   bounds: DiagramRect,
   scale: number,
 ): readonly (FigureTarget | Pick<FigureTarget, 'shapes'>)[] {
-  const plainFont = scaled(diagramFonts.plain, scale);
-  const boldFont = scaled(diagramFonts.bold, scale);
-  const monoFont = scaled(diagramFonts.mono, scale);
+  const plainFont = scaleFont(diagramFonts.plain, scale);
+  const boldFont = scaleFont(diagramFonts.bold, scale);
+  const monoFont = scaleFont(diagramFonts.mono, scale);
   const columns = getColumns(bounds.x, scale);
   const rightEdge = bounds.x + bounds.width - padding;
   const portRows = rows.filter(({ id }) => id !== null);
@@ -260,7 +260,7 @@ function drawRows(
     const iconColour = highlight ?? colourByTone[row.icon === 'fault' ? 'fault' : 'idle'];
     const shapes = [
       ...backgroundShapes,
-      ...drawMark(isSummaryRow ? null : hop, row.icon, { x: columns.icon, y }, columns.size, iconColour),
+      ...drawHopOrIcon(isSummaryRow ? null : hop, row.icon, { x: columns.icon, y }, columns.size, iconColour),
       textShape(truncateMiddle(title, font, maxTitleWidth), { x: columns.text, y }, font, ink),
       ...(hasAddresses
         ? [

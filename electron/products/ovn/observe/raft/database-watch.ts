@@ -44,12 +44,12 @@ const fastPollingDurationMs = 30_000;
  */
 export class RaftDatabaseWatch {
   readonly #sources: NodeSources<DatabaseSource>;
-  readonly #leaderless = new LeaderlessTimer();
+  readonly #leaderlessTimer = new LeaderlessTimer();
   readonly #leaderView = new LeaderView();
   /** The server that describes itself as the leader, can write and is not cut off. */
   #leader: DatabaseSource | null = null;
   #electingSince: Millis | null = null;
-  #cancelSlowdown: () => void = () => {};
+  #cancelSwitchToSlowPolling: () => void = () => {};
   #view: DatabaseView | null = null;
 
   constructor(
@@ -71,7 +71,7 @@ export class RaftDatabaseWatch {
         database,
         now,
         onChange: (change) => {
-          if (this.#sources.get(node.name) === source) this.#changed(change);
+          if (this.#sources.get(node.name) === source) this.#handleSourceChange(change);
         },
       });
       return source;
@@ -85,11 +85,11 @@ export class RaftDatabaseWatch {
   /** Sets the nodes whose servers are observed. */
   nodes(nodes: readonly WatchedNode[]): void {
     this.#sources.set(nodes);
-    this.#changed('row');
+    this.#handleSourceChange('row');
   }
 
   view(): DatabaseView {
-    this.#view ??= this.#build();
+    this.#view ??= this.#buildView();
     return this.#view;
   }
 
@@ -133,7 +133,7 @@ export class RaftDatabaseWatch {
   }
 
   close(): void {
-    this.#cancelSlowdown();
+    this.#cancelSwitchToSlowPolling();
     this.#sources.close();
   }
 
@@ -145,14 +145,14 @@ export class RaftDatabaseWatch {
    * - `same`: a poll shows nothing new.
    * - `facts`: anything else.
    */
-  #changed(change: SourceChange): void {
+  #handleSourceChange(change: SourceChange): void {
     this.#view = null;
     const hadNoProblems = this.#leaderView.hasNoProblems;
-    this.#readLeader();
-    // `#electingSince` is null unless an election is going on.
-    const isStillHealthy = hadNoProblems && this.#leaderView.hasNoProblems && this.#electingSince === null;
+    this.#updateLeader();
+    const isElecting = this.#electingSince !== null;
+    const isStillHealthy = hadNoProblems && this.#leaderView.hasNoProblems && !isElecting;
     if (change === 'same' && isStillHealthy) return this.options.onConfirm();
-    if (change === 'row' || change === 'status') this.#followElection();
+    if (change === 'row' || change === 'status') this.#trackElection();
     if (change === 'row') for (const source of this.sources) void source.poll();
     this.options.onChange();
   }
@@ -161,17 +161,16 @@ export class RaftDatabaseWatch {
    * Determines the leader and records what it reports about the other servers. Also reads the files of servers that
    * have a problem.
    */
-  #readLeader(): void {
+  #updateLeader(): void {
     const selfDeclaredLeaders = this.sources.filter(
       ({ answers, row, status }) => answers && row?.leads && status?.role === 'leader',
     );
     // Servers of a foreign cluster are excluded, because the terms of two clusters cannot be compared.
     const foreignNodes =
-      selfDeclaredLeaders.length < 2 ? [] : listForeignReplicas(this.#build()).map(({ node }) => node);
+      selfDeclaredLeaders.length < 2 ? [] : listForeignReplicas(this.#buildView()).map(({ node }) => node);
     const leadersOfOwnCluster = selfDeclaredLeaders.filter(({ node }) => !foreignNodes.includes(node));
-    // A leader that is cut off is ignored. It receives no messages from the followers, so it would report all of them
-    // as unreachable.
-    // So is one with the status `failed`, because it cannot write.
+    // Ignore a leader that is cut off, because it would report all followers as unreachable. Also ignore one with the
+    // status `failed`, because it cannot write.
     const workingLeaders = leadersOfOwnCluster.filter(
       (source) => source.status?.status !== 'failed' && !this.#isCut(source),
     );
@@ -215,12 +214,12 @@ export class RaftDatabaseWatch {
    * leader. The election is over when there is a leader, and every voter names that leader. Also records since when the
    * database has had no leader.
    */
-  #followElection(): void {
+  #trackElection(): void {
     const { now } = this.options;
     const quorum = getQuorum(this.view());
-    const previousLeaderlessSince = this.#leaderless.since;
-    this.#leaderless.record(quorum.leader !== null, now());
-    if (previousLeaderlessSince !== this.#leaderless.since) this.#view = null;
+    const previousLeaderlessSince = this.#leaderlessTimer.since;
+    this.#leaderlessTimer.record(quorum.leader !== null, now());
+    if (previousLeaderlessSince !== this.#leaderlessTimer.since) this.#view = null;
 
     const getNamedLeader = (replica: DatabaseView['replicas'][number]) =>
       replica.leads ? replica.node : replica.leader;
@@ -230,15 +229,15 @@ export class RaftDatabaseWatch {
     const isElectionOver = quorum.leader !== null && quorum.disagreement === null && !hasVoterWithoutLeader;
     if (isElectionOver || quorum.state === 'unknown') {
       this.#electingSince = null;
-      this.#cancelSlowdown();
+      this.#cancelSwitchToSlowPolling();
       this.#setPollInterval(pollIntervalMs.stable);
       return;
     }
     if (this.#electingSince === null) {
       this.#electingSince = now();
       this.#setPollInterval(pollIntervalMs.electing);
-      this.#cancelSlowdown();
-      this.#cancelSlowdown = nodeTimers.after(fastPollingDurationMs, () =>
+      this.#cancelSwitchToSlowPolling();
+      this.#cancelSwitchToSlowPolling = nodeTimers.after(fastPollingDurationMs, () =>
         this.#setPollInterval(pollIntervalMs.stalled),
       );
     }
@@ -253,9 +252,10 @@ export class RaftDatabaseWatch {
    * Builds the view: one replica per node, with a diagnosis if it is impaired. Then it marks the replicas of foreign
    * clusters, and adds the failures that broken links or a full disk on the leader will cause.
    */
-  #build(): DatabaseView {
+  #buildView(): DatabaseView {
     const { surroundings } = this.options;
     const { id, title, short, protocol, traits, ports } = this.database;
+    const isProductsOwnDatabase = id === 'cluster';
     const replicas = this.#sources.nodes.map((node) => {
       const isUnjoined = node.state === 'running' && surroundings.isUnjoined?.(node.name) === true;
       // For a node that is in no cluster, the source is ignored, because its values belong to a cluster that the node
@@ -263,9 +263,9 @@ export class RaftDatabaseWatch {
       const source = isUnjoined ? undefined : this.#sources.get(node.name);
       const isHung = source !== undefined && this.#isSuspectedHung(source) && this.#getProblem(source) !== null;
       const answers = node.state === 'running' && source?.answers === true && !isHung;
-      // The id `cluster` is the product's own database. The service `central` only covers the Northbound and the
-      // Southbound.
-      const isListedAsCentral = id !== 'cluster' && surroundings.isCentral?.(node.name) === true;
+      // The service `central` only covers the Northbound and the Southbound.
+      const isListedAsCentral = !isProductsOwnDatabase && surroundings.isCentral?.(node.name) === true;
+      const expectedOrUnknown = isListedAsCentral ? true : null;
       return buildRaftReplica({
         node: node.name,
         state: node.state,
@@ -277,9 +277,8 @@ export class RaftDatabaseWatch {
         lastAnswerAt: source?.lastAnswerAt ?? null,
         row: source?.row ?? null,
         status: source?.status ?? null,
-        // Whether the node should have a server. Its database file decides. Until the file is read, a node that the
-        // product lists as central is expected to have one; for other nodes it is unknown (null).
-        isExpected: source?.files.hasDatabase ?? (isListedAsCentral ? true : null),
+        // Whether the node should have a server. Its database file decides, once that has been read.
+        isExpected: source?.files.hasDatabase ?? expectedOrUnknown,
         impaired:
           source?.files.settled === true && node.state === 'running'
             ? diagnoseRaftImpairment({
@@ -294,8 +293,8 @@ export class RaftDatabaseWatch {
               })
             : null,
         hasLeftCluster: source?.hasLeftCluster ?? false,
-        // The roles in the product's list of members apply to the product's own database, not to OVN's.
-        memberRole: this.database.id === 'cluster' ? surroundings.memberRole(node.name) : null,
+        // The roles in the product's list of members do not apply to OVN's databases.
+        memberRole: isProductsOwnDatabase ? surroundings.memberRole(node.name) : null,
         nodeAt: (address) => surroundings.nodeAt(address),
       });
     });
@@ -309,7 +308,7 @@ export class RaftDatabaseWatch {
       ...(ports === undefined ? {} : { ports }),
       electionTimer: electionTimers[0] ?? null,
       replicas,
-      ...(this.#leaderless.since === null ? {} : { leaderlessSince: this.#leaderless.since }),
+      ...(this.#leaderlessTimer.since === null ? {} : { leaderlessSince: this.#leaderlessTimer.since }),
     };
     const leaderWithFullDisk = this.#findLeaderWithFullDisk();
     const viewWithLinkPredictions = predictBrokenRaftLinks(markForeignReplicas(view));

@@ -27,16 +27,16 @@ export interface MicroOvnInvocation extends CommandEnvironment {
 }
 
 /** Checks the arguments of a command. Returns the problem, e.g. `accepts 1 arg(s), received 0`, or `null`. */
-export type ArgumentRule = (args: readonly string[], path: string) => string | null;
+export type ArgumentRule = (args: readonly string[], commandPath: string) => string | null;
 
 /** A command of `microovn`, modelled on Go's cobra, with its subcommands in the order of the help. */
 export interface MicroOvnCommand {
   readonly name: string;
-  /** Names of the arguments, for the help, e.g. `NAME`. */
+  /** For the help, e.g. `NAME`. */
   readonly usage?: string;
   /** One line for the list of commands. */
   readonly short: string;
-  /** First paragraph of the help. Default: `short`. */
+  /** First paragraph of the help. Default: `summary`. */
   readonly long?: string;
   readonly flags?: readonly Flag[];
   readonly commands?: readonly MicroOvnCommand[];
@@ -45,8 +45,8 @@ export interface MicroOvnCommand {
   /** Passes on all arguments without parsing them, including `--help`. */
   readonly raw?: true;
   /**
-   * Runs the command. A CommandError is printed, with exit code 1. Default: prints the help on stdout.
-   * `'help'` and `'usage'` print the help on stdout and the usage on stderr, both with exit code 0.
+   * Runs the command. If it throws a CommandError, that is printed, and the exit code is 1. Instead of a function,
+   * `'help'` (the default) prints the help on stdout, and `'usage'` prints the usage on stderr. Both exit with code 0.
    */
   readonly run?: ((invocation: MicroOvnInvocation) => Promise<void>) | 'help' | 'usage';
   /** Called instead of `run` for `--version`. */
@@ -60,15 +60,15 @@ export function exactArgs(count: number): ArgumentRule {
 
 /** Creates a rule that accepts exactly one argument, which must be one of `values`. */
 export function oneArgOf(values: readonly string[]): ArgumentRule {
-  return (args, path) => {
+  return (args, commandPath) => {
     const [value = ''] = args;
     return (
-      exactArgs(1)(args, path) ??
-      (values.includes(value) ? null : `invalid argument ${goQuote(value)} for ${goQuote(path)}`)
+      exactArgs(1)(args, commandPath) ??
+      (values.includes(value) ? null : `invalid argument ${goQuote(value)} for ${goQuote(commandPath)}`)
     );
   };
 }
 
 /** Accepts no arguments. Any argument is treated as a mistyped subcommand. */
-export const noSubcommand: ArgumentRule = (args, path) =>
-  args[0] === undefined ? null : `unknown command ${goQuote(args[0])} for ${goQuote(path)}`;
+export const noSubcommand: ArgumentRule = (args, commandPath) =>
+  args[0] === undefined ? null : `unknown command ${goQuote(args[0])} for ${goQuote(commandPath)}`;
