@@ -6,7 +6,7 @@ import { createInterface } from 'node:readline';
 import { ownProcessGroupOptions, say, waitForChildExit } from './say.mjs';
 
 /** The program that opens a file in the default browser on this system. */
-const opener = { darwin: 'open', win32: 'explorer.exe' }[process.platform] ?? 'xdg-open';
+const openProgram = { darwin: 'open', win32: 'explorer.exe' }[process.platform] ?? 'xdg-open';
 
 /**
  * Starts the web server and prints its address. Resolves to the server's exit code when it exits.
@@ -20,9 +20,9 @@ export async function runInBrowser(root, args, shouldOpen) {
     stdio: ['inherit', 'pipe', 'inherit'],
   });
   const redirectFolder = shouldOpen ? createPrivateFolder(root) : null;
-  const lines = createInterface({ input: server.stdout }).on('line', (line) => process.stdout.write(`${line}\n`));
+  const outputLines = createInterface({ input: server.stdout }).on('line', (line) => process.stdout.write(`${line}\n`));
   // The server's first line of output is its address.
-  if (redirectFolder !== null) lines.once('line', (url) => openInBrowser(url, redirectFolder));
+  if (redirectFolder !== null) outputLines.once('line', (url) => openInBrowser(url, redirectFolder));
   try {
     return await waitForChildExit(server);
   } finally {
@@ -31,8 +31,8 @@ export async function runInBrowser(root, args, shouldOpen) {
 }
 
 /**
- * Creates a folder that only this user can read. It is in the project if that is writable, since Ubuntu's browsers are
- * snaps, which cannot read /tmp.
+ * Creates a folder that only this user can read. It is in the project if that is writable, and otherwise in /tmp, which
+ * Ubuntu's browsers cannot read because they are snaps.
  */
 function createPrivateFolder(root) {
   try {
@@ -44,7 +44,7 @@ function createPrivateFolder(root) {
 
 /**
  * Opens the address in the browser through a private HTML file that redirects to it. The address contains the access
- * token, and other users can read a browser's arguments.
+ * token, so it must not be an argument of the browser's process, which other users can read.
  */
 function openInBrowser(url, folder) {
   const page = join(folder, 'quorate.html');
@@ -52,10 +52,12 @@ function openInBrowser(url, folder) {
     page,
     `<!doctype html><meta http-equiv="refresh" content="0;url=${url}"><a href="${url}">Open Quorate</a>\n`,
   );
-  const reportFailure = () => say(`${opener} could not open a browser. Open the address yourself.`);
-  spawn(opener, [page], { detached: true, stdio: 'ignore' })
+  const reportFailure = () => say(`${openProgram} could not open a browser. Open the address yourself.`);
+  spawn(openProgram, [page], { detached: true, stdio: 'ignore' })
     .on('error', reportFailure)
-    // explorer.exe always exits with 1.
-    .on('exit', (code) => code !== 0 && process.platform !== 'win32' && reportFailure())
+    // The exit code of explorer.exe means nothing, because it is always 1.
+    .on('exit', (code) => {
+      if (code !== 0 && process.platform !== 'win32') reportFailure();
+    })
     .unref();
 }

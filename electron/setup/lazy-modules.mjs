@@ -27,8 +27,8 @@ export const lazyPackages = {
 };
 
 /**
- * Builds the `require` expression that loads a module.
- * @param {string} name the name by which it is imported
+ * Builds the `require` expression that loads a lazy package from its bundle, or else a built-in module.
+ * @param {string} name the name by which the module is imported
  * @returns {string}
  */
 function buildRequireExpression(name) {
@@ -37,13 +37,15 @@ function buildRequireExpression(name) {
 }
 
 /**
- * Built-in modules that are not made lazy, because packages call or extend the module itself. Node loads them anyway.
+ * Built-in modules that are not made lazy, because packages call or extend the module object itself. That costs
+ * nothing, since Node loads them at startup anyway.
  */
 const eagerBuiltins = ['assert', 'events', 'module', 'process', 'stream'];
 
 /**
  * An esbuild plugin that defers loading `lazyPackages` and Node's built-in modules until one of their exports is first
- * used, although the sources import them as usual. A default export that is a function cannot be called this way.
+ * used, although the sources import them as usual. A lazy module is a plain object, so it cannot itself be called as a
+ * function.
  * @type {import('esbuild').Plugin}
  */
 export const lazyModules = {
@@ -53,15 +55,16 @@ export const lazyModules = {
       ...Object.values(lazyPackages).flat(),
       ...builtinModules.filter((name) => !eagerBuiltins.includes(name)),
     ];
-    // Each import of these names is redirected to a stand-in module in the namespace `lazy`. The `require` inside a
-    // stand-in is left out of the bundle.
+    // The `require` inside a stand-in (see below) is external, so that the real module stays out of the main bundle.
     build.onResolve({ filter: /./, namespace: 'lazy' }, ({ path }) => ({ path, external: true }));
+    // Each import of a lazy name is redirected to a stand-in module in the namespace `lazy`.
     build.onResolve({ filter: new RegExp(`^(node:)?(${lazyNames.join('|')})$`) }, ({ path }) => ({
       path: path.replace(/^node:/, ''),
       namespace: 'lazy',
     }));
-    // The stand-in loads the real module when a property is first read. Its proxy is the prototype rather than the
-    // exports object, because esbuild copies a module's own properties at once, but keeps its prototype.
+    // The stand-in loads the real module when a property is first read, through a proxy. The proxy is the prototype of
+    // the exports rather than the exports object itself. esbuild copies a module's own properties on import, which
+    // would load the module at once, whereas it keeps the prototype as it is.
     build.onLoad({ filter: /./, namespace: 'lazy' }, ({ path }) => ({
       contents: `let loaded;
         const get = (_, name) => (name === '__esModule' ? undefined : (loaded ??= ${buildRequireExpression(path)})[name]);

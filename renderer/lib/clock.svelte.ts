@@ -1,12 +1,12 @@
 import { createSubscriber } from 'svelte/reactivity';
 
 /**
- * Creates a reactive clock. Its `now` is the current time in milliseconds, and updates every `everyMs` while something
- * on the screen uses it.
+ * Creates a reactive clock. Its `now` is the current time in milliseconds, and updates every `intervalMs` while
+ * something on the screen uses it.
  */
-export function createReactiveClock(everyMs: number): { readonly now: number } {
+export function createReactiveClock(intervalMs: number): { readonly now: number } {
   const subscribe = createSubscriber((update) => {
-    const timer = setInterval(update, everyMs);
+    const timer = setInterval(update, intervalMs);
     return () => clearInterval(timer);
   });
   return {

@@ -13,15 +13,15 @@
     kind: GlyphKind;
     /** The size in pixels: 22 in cards, 16 in lists, 14 in legends. */
     size?: number;
-    /** The accessible name, e.g. `OVN NB on node-2: follower, term 3`. Omit it if there is a label beside the glyph. */
-    name?: string;
-    /** Whether this replica disagrees with the others. */
-    disagrees?: boolean;
+    /** For screen readers, e.g. `OVN NB on node-2: follower, term 3`. Omit it if there is a label beside the glyph. */
+    ariaLabel?: string;
+    /** Whether this replica names a different leader than the other replicas. */
+    disagreesAboutLeader?: boolean;
   }
-  let { kind, size = 16, name, disagrees = false }: Props = $props();
+  let { kind, size = 16, ariaLabel, disagreesAboutLeader = false }: Props = $props();
 
   const tone = $derived.by(() => {
-    if (disagrees || kind === 'candidate') return 'warn';
+    if (disagreesAboutLeader || kind === 'candidate') return 'warn';
     if (kind === 'leader' || kind === 'active') return 'lead';
     return ['unknown', 'gone', 'stopped', 'none'].includes(kind) ? 'off' : 'plain';
   });
@@ -33,11 +33,11 @@
   width={size}
   height={size}
   viewBox="0 0 16 16"
-  role={name === undefined ? undefined : 'img'}
-  aria-label={name}
-  aria-hidden={name === undefined ? 'true' : undefined}
+  role={ariaLabel === undefined ? undefined : 'img'}
+  aria-label={ariaLabel}
+  aria-hidden={ariaLabel === undefined ? 'true' : undefined}
 >
-  <title>{name ?? words.glyph[kind]}</title>
+  <title>{ariaLabel ?? words.glyph[kind]}</title>
   <use href="#g-{kind}" />
 </svg>
 

@@ -24,66 +24,65 @@
 
   /**
    * The panel with a run's steps: a heading, a progress bar, the list of steps, and the buttons to cancel or leave. It
-   * fills the run page, or is a closable card beside the lab's canvas.
-   * Above the steps, it shows what the run has produced: an action's result, the summary of a data load (`run.loaded`),
-   * the list of what was removed (`run.receipt`), or a refusal, which is a failure before any change. A failed run
-   * waits for the user's decision, for which `WaysOut` has the buttons.
+   * either fills the run page, or is shown on the lab screen, beside the canvas.
+   * Above the steps, it shows the run's outcome: an action's result, the summary of a data load, the receipt that lists
+   * what was removed, or a refusal (a failure before any change). A failed run waits until the user decides how to go
+   * on.
    */
   interface Props {
     run: RunView;
     /** The state of the lab, or null while it has no nodes. */
     lab: LabState | null;
-    onScript?: () => void;
+    onShowScript?: () => void;
     /** Closes the panel after the run has ended. It is passed only if the panel is on the lab screen. */
     onClose?: () => void;
-    /** Navigates to the lab and opens a shell on a node. */
-    onShell: (node: string) => void;
+    /** Navigates to the lab and opens a terminal on a node. */
+    onOpenTerminal: (node: string) => void;
   }
-  let { run, lab, onScript, onClose, onShell }: Props = $props();
+  let { run, lab, onShowScript, onClose, onOpenTerminal }: Props = $props();
   const shell = getShell();
-  const isCard = $derived(onClose !== undefined);
-  let list = $state<HTMLOListElement | null>(null);
+  const isOnLabScreen = $derived(onClose !== undefined);
+  let stepList = $state<HTMLOListElement | null>(null);
   /** The id of the run that is being cancelled, or null. */
   let cancellingRunId = $state<string | null>(null);
 
   const labSummary = $derived(shell.stores.lab(run.lab));
   const recipe = $derived(labSummary?.recipe ?? '');
+  const isRecipeKnown = $derived(recipe !== '');
   const nodeCount = $derived(labSummary?.nodes.length ?? 0);
   const durations = new RunDurationStore(localStorage);
   // The key under which the duration is stored. Actions and drills use their title, because their durations differ
   // widely.
   const durationKey = $derived(run.kind === 'action' || run.kind === 'drill' ? run.title : run.kind);
-  const lastDurationMs = $derived(recipe === '' ? null : durations.get(durationKey, recipe, nodeCount));
+  const lastDurationMs = $derived(isRecipeKnown ? durations.get(durationKey, recipe, nodeCount) : null);
   // Store the duration of a successful run, as the estimate for the next one.
   $effect(() => {
-    if (run.state === 'done' && run.endedAt !== null && recipe !== '')
+    if (run.state === 'done' && run.endedAt !== null && isRecipeKnown)
       durations.set(durationKey, recipe, nodeCount, run.endedAt - run.startedAt);
   });
 
-  /** `at` is the number of the current step, counted from 1, and `all` is the number of steps. */
   const progress = $derived(getRunProgress(run));
   const currentStep = $derived(run.steps[progress.at - 1]);
   const isCancelling = $derived(run.state === 'running' && cancellingRunId === run.id);
-  const title = $derived(isCancelling ? words.run.cancelling : getRunHeading(run));
+  const statusHeading = $derived(isCancelling ? words.run.cancelling : getRunHeading(run));
   const note = $derived.by(() => {
     if (isCancelling && isDataReplacingRun(run)) return words.run.cancellingRestore;
     if (isCancelling) return run.kind === 'destroy' ? words.run.cancellingDestroy : words.run.cancellingNote;
-    // The note of an ended run ignores `now`. So the clock is not read then, and its ticks no longer recompute the
-    // note.
+    // The note of an ended run ignores `now`. Not reading the clock then keeps its ticks from recomputing the note.
     const now = run.endedAt === null ? tenthsClock.now : run.startedAt;
     return getRunNote(run, now, lastDurationMs);
   });
-  const result = $derived(findActionResult(run));
+  const actionResult = $derived(findActionResult(run));
   const refusal = $derived(findRunRefusal(run));
   /**
-   * The error of a data load. A data load does not wait in the state `failed` for the user's decision, so no step shows
-   * its error.
+   * The error of a failed data load. Such a run ends at once instead of waiting in the state `failed`, so no step shows
+   * the error.
    */
   const loadError = $derived(run.kind === 'load-data' && run.state !== 'failed' ? run.error : undefined);
   const hasEnded = $derived(run.state !== 'running' && run.state !== 'failed' && run.state !== 'undoing');
   const footer = $derived(getRunFooter(run));
   const isPartlyRestored = $derived(run.kind === 'restore-snapshot' && run.state === 'cancelled');
-  const hasLab = $derived(run.kind !== 'destroy' && labSummary !== undefined);
+  const canOpenLab = $derived(run.kind !== 'destroy' && labSummary !== undefined);
 
   /** The text for screen readers, which changes once per step. */
   const announcement = $derived.by(() => {
@@ -91,29 +90,29 @@
       return words.run.announceFailure(currentStep?.title ?? run.title, run.error?.message ?? '');
     if (run.state === 'running' && !isCancelling)
       return words.run.announceStep(progress.at, progress.all, currentStep?.title ?? '');
-    return `${run.title}: ${title}`;
+    return `${run.title}: ${statusHeading}`;
   });
 
   // Scroll to the top if a message is shown there. Otherwise keep the running or failed step in view.
   $effect(() => {
     const stepIndex = progress.at - 1;
     const hasMessageAtTop = refusal !== null || loadError !== undefined || Boolean(run.loaded);
-    if (hasMessageAtTop) return void list?.parentElement?.scrollTo({ top: 0 });
+    if (hasMessageAtTop) return void stepList?.parentElement?.scrollTo({ top: 0 });
     if (run.state !== 'running' && run.state !== 'failed') return;
-    list?.children[stepIndex]?.scrollIntoView({ block: 'nearest' });
+    stepList?.children[stepIndex]?.scrollIntoView({ block: 'nearest' });
     // A failed step can be taller than the window, and its buttons matter most.
-    if (run.state === 'failed') list?.querySelector('.ways-out')?.scrollIntoView({ block: 'nearest' });
+    if (run.state === 'failed') stepList?.querySelector('.ways-out')?.scrollIntoView({ block: 'nearest' });
   });
 
   async function cancel(): Promise<void> {
-    const agreed = await shell.questions.ask(buildCancelRunQuestion(run));
+    const isConfirmed = await shell.questions.ask(buildCancelRunQuestion(run));
     // The run may have ended or failed before the user answered.
-    if (agreed && run.state === 'running') {
+    if (isConfirmed && run.state === 'running') {
       const { id } = run;
       cancellingRunId = id;
       await shell.attempt(shell.client.call('run.cancel', { runId: id }));
       if (cancellingRunId === id) cancellingRunId = null;
-    } else if (agreed && run.state === 'failed' && !isDataReplacingRun(run)) {
+    } else if (isConfirmed && run.state === 'failed' && !isDataReplacingRun(run)) {
       // A failed run cannot be cancelled, but undoing it removes what a cancellation would remove.
       await shell.attempt(shell.client.call('run.undo', { runId: run.id }));
     }
@@ -124,13 +123,13 @@
   <header>
     <div class="row">
       <div class="grow">
-        <h2>{isCard ? run.title : title}</h2>
+        <h2>{isOnLabScreen ? run.title : statusHeading}</h2>
         <p class="sub t12 two">
-          <RichText advice text={isCard ? `${title} · ${note}` : note} />
+          <RichText isAdvice text={isOnLabScreen ? `${statusHeading} · ${note}` : note} />
         </p>
       </div>
-      {#if onScript !== undefined && (hasLab || run.state === 'running')}
-        <Button small icon={ScrollText} disabled={!hasLab} onclick={onScript}>{words.run.asScript}</Button>
+      {#if onShowScript !== undefined && (canOpenLab || run.state === 'running')}
+        <Button small icon={ScrollText} disabled={!canOpenLab} onclick={onShowScript}>{words.run.asScript}</Button>
       {/if}
       {#if isPartlyRestored}
         <Button small kind="primary" onclick={() => void new SnapshotTasks(shell).finishRestore(run.lab)}>
@@ -142,7 +141,7 @@
       {:else if hasEnded && onClose !== undefined}
         <Button small kind="quiet" icon={X} name={labWords.actions.close} onclick={onClose} />
       {:else if hasEnded}
-        {#if hasLab}
+        {#if canOpenLab}
           <Button
             small
             kind={isPartlyRestored ? 'plain' : 'primary'}
@@ -154,7 +153,7 @@
             {words.run.openLab(run.lab)}
           </Button>
         {/if}
-        <Button small kind={hasLab ? 'plain' : 'primary'} onclick={() => shell.router.go({ page: 'home' })}>
+        <Button small kind={canOpenLab ? 'plain' : 'primary'} onclick={() => shell.router.go({ page: 'home' })}>
           {words.common.home}
         </Button>
       {/if}
@@ -173,33 +172,35 @@
     </div>
   </header>
   <div class="scroll">
-    {#if result !== null}<p class="answer"><RichText text={result} /></p>{/if}
+    {#if actionResult !== null}<p class="answer"><RichText text={actionResult} /></p>{/if}
     {#if run.loaded}<LoadResult lab={run.lab} result={run.loaded} />{/if}
     {#if run.receipt}<Receipt receipt={run.receipt} />{/if}
     {#if refusal !== null}
       <Refusal runId={run.id} error={refusal} />
     {:else if run.state === 'failed' && findFailedStep(run) === undefined}
-      <div class="stopped"><WaysOut {run} step={undefined} {onShell} /></div>
+      <div class="stopped"><WaysOut {run} failedStep={undefined} {onOpenTerminal} /></div>
     {:else if loadError !== undefined}
       <div class="stopped two" role="alert">
         <p><RichText text={loadError.message} /></p>
-        {#if loadError.fix}<p class="sub"><RichText advice text={loadError.fix} /></p>{/if}
+        {#if loadError.fix}<p class="sub"><RichText isAdvice text={loadError.fix} /></p>{/if}
       </div>
     {/if}
-    <ol bind:this={list}>
+    <ol bind:this={stepList}>
       {#each run.steps as step (step.id)}
-        {#snippet recoveryButtons()}<WaysOut {run} {step} {onShell} />{/snippet}
+        {#snippet recoveryButtons()}<WaysOut {run} failedStep={step} {onOpenTerminal} />{/snippet}
         <StepRow
           {run}
           {step}
           {lab}
-          help={step.state === 'failed' && run.state === 'failed' && refusal === null ? recoveryButtons : undefined}
+          failureHelp={step.state === 'failed' && run.state === 'failed' && refusal === null
+            ? recoveryButtons
+            : undefined}
         />
       {/each}
     </ol>
   </div>
-  <!-- A card already has the run's title as its heading. -->
-  {#if !isCard || footer !== run.title}<footer>{footer}</footer>{/if}
+  <!-- On the lab screen, the heading already shows the run's title. -->
+  {#if !isOnLabScreen || footer !== run.title}<footer>{footer}</footer>{/if}
   <div class="unseen" aria-live="polite">{announcement}</div>
 </section>
 

@@ -26,7 +26,7 @@
   let { name, lab, onClose }: Props = $props();
   const shell = getShell();
   const tasks = new WalkthroughTasks(shell);
-  const text = words.walkthrough;
+  const walkthroughWords = words.walkthrough;
   let file = $state.raw<WalkthroughFile | null>(null);
   let isStarting = $state(false);
   let cancelButton = $state<HTMLButtonElement | null>(null);
@@ -34,7 +34,7 @@
   // The file is read again after each change, so that its author sees here which errors remain.
   $effect(() => shell.client.subscribe('walkthroughFile', { name }, (value) => (file = value)));
 
-  /** What `lab` was deployed with, once that is known. */
+  /** What the existing lab was deployed with, once that is known. */
   let existingRequest = $state.raw<LabRequest | null>(null);
   $effect(() => {
     if (lab !== undefined)
@@ -45,79 +45,81 @@
    * confirmation.
    */
   let confirmedFile = $state.raw<WalkthroughFile | null>(null);
-  /**
-   * The privileges of each lab that the file deploys. `overHost` lists those that reach the host machine, which the
-   * user must confirm.
-   */
-  const rights = $derived(getWalkthroughRights(file?.labs ?? [], existingRequest));
-  const needsHostRights = $derived(rights.overHost.length > 0);
+  /** The privileges of each lab that the file deploys. The user must confirm those that reach the host machine. */
+  const privileges = $derived(getWalkthroughRights(file?.labs ?? [], existingRequest));
+  const hostPrivileges = $derived(privileges.overHost);
+  const needsHostPrivileges = $derived(hostPrivileges.length > 0);
   const fileName = $derived(name.split(/[\\/]/).at(-1) ?? name);
   const walkthrough = $derived(file?.walkthrough ?? null);
-  const title = $derived(walkthrough === null ? fileName : text.confirm(walkthrough.title));
+  const title = $derived(walkthrough === null ? fileName : walkthroughWords.confirm(walkthrough.title));
+  const lacksHostConsent = $derived(needsHostPrivileges && confirmedFile !== file);
   const hasErrors = $derived((file?.problems.length ?? 0) > 0);
 
   async function start(): Promise<void> {
     isStarting = true;
-    const started = await shell.attempt(tasks.startConfirmed(name, lab, needsHostRights).then(() => true));
+    const hasStarted = await shell.attempt(tasks.startConfirmed(name, lab, needsHostPrivileges).then(() => true));
     isStarting = false;
-    if (started === true) onClose();
+    if (hasStarted === true) onClose();
   }
 </script>
 
 <Dialog
   open
   {title}
-  {...walkthrough === null ? {} : { lead: text.confirmLead }}
+  {...walkthrough === null ? {} : { lead: walkthroughWords.confirmLead }}
   width={640}
   {onClose}
   focus={() => cancelButton}
 >
   {#if hasErrors}
-    <Problems title={text.fileMistakes} problems={file?.problems ?? []} />
+    <Problems title={walkthroughWords.fileMistakes} problems={file?.problems ?? []} />
   {:else if file !== null}
-    {#if file.commands.length > 0}<p class="count">{text.commandCount(file.commands.length)}</p>{/if}
+    {#if file.commands.length > 0}<p class="count">{walkthroughWords.commandCount(file.commands.length)}</p>{/if}
     <!-- A region that scrolls must be reachable by keyboard. -->
     <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-    <dl tabindex="0" aria-label={text.commands}>
-      <!-- `on` is where a command runs, and `byItself` marks a command that a check runs automatically. -->
-      {#each file.commands as { on, text: line, byItself }, index (index)}
-        <dt>{byItself ? text.byItself(on) : on}</dt>
-        <dd><code><Unbroken text={line} /></code></dd>
+    <dl tabindex="0" aria-label={walkthroughWords.commands}>
+      {#each file.commands as { on: location, text: commandLine, byItself: isRunByCheck }, index (index)}
+        <dt>{isRunByCheck ? walkthroughWords.byItself(location) : location}</dt>
+        <dd><code><Unbroken text={commandLine} /></code></dd>
       {/each}
     </dl>
-    {#if file.commands.length === 0}<p>{text.noCommands}</p>{/if}
-    {#each rights.labs as labRights, index (index)}
+    {#if file.commands.length === 0}<p>{walkthroughWords.noCommands}</p>{/if}
+    {#each privileges.labs as requestedLab, index (index)}
       <div class="lab">
-        <p>{text.fileLab(labRights.text)}</p>
-        {#if labRights.privileges.length > 0}<p>{text.privileges}</p>{/if}
+        <p>{walkthroughWords.fileLab(requestedLab.text)}</p>
+        {#if requestedLab.privileges.length > 0}<p>{walkthroughWords.privileges}</p>{/if}
         <ul>
-          {#each labRights.privileges as privilege (privilege)}<li><RichText text={privilege} /></li>{/each}
+          {#each requestedLab.privileges as privilege (privilege)}<li><RichText text={privilege} /></li>{/each}
         </ul>
       </div>
     {/each}
-    {#if needsHostRights}
-      <Notice kind="danger" title={text.hostRights} text={rights.overHost.map((right) => `${right}.`).join(' ')}>
+    {#if needsHostPrivileges}
+      <Notice
+        kind="danger"
+        title={walkthroughWords.hostRights}
+        text={hostPrivileges.map((hostPrivilege) => `${hostPrivilege}.`).join(' ')}
+      >
         <label>
           <input
             type="checkbox"
             checked={confirmedFile === file}
             onchange={(event) => (confirmedFile = event.currentTarget.checked ? file : null)}
           />
-          {text.allowHostRights}
+          {walkthroughWords.allowHostRights}
         </label>
       </Notice>
     {/if}
-    {#if file.warnings?.length}<Problems title={text.fileWarnings} problems={file.warnings} />{/if}
+    {#if file.warnings?.length}<Problems title={walkthroughWords.fileWarnings} problems={file.warnings} />{/if}
   {/if}
   {#snippet actions()}
     <Button bind:element={cancelButton} onclick={onClose}>{words.common.cancel}</Button>
     <Button
       kind="primary"
-      disabled={walkthrough === null || hasErrors || !shell.canDeploy || (needsHostRights && confirmedFile !== file)}
+      disabled={walkthrough === null || hasErrors || !shell.canDeploy || lacksHostConsent}
       busy={isStarting}
       onclick={() => void start()}
     >
-      {text.confirmGo}
+      {walkthroughWords.confirmGo}
     </Button>
   {/snippet}
 </Dialog>

@@ -10,28 +10,30 @@ export interface Recipe {
   /** What the product is for, for somebody who has never heard of it. One short sentence. */
   readonly purpose?: string;
   /**
-   * Which program of the lab is Quorate's re-creation, and what is real. Missing if all of it is the product's own
-   * software. Can contain `code`.
+   * Says which program in the lab is Quorate's re-creation, and which are real. Missing if the lab runs only the
+   * product's own software. Can contain `code`.
    */
   readonly recreated?: string;
-  /** One sentence, which takes two lines on the card. */
+  /** One sentence that describes the recipe in a list of recipes. */
   readonly summary: string;
   readonly defaultNodes: number;
-  /** Default: 9. */
+  /** The largest number of nodes in a lab. Default: 9. */
   readonly maxNodes?: number;
   /** False if there are no tunnels between the nodes, although the labs have a logical network. */
   readonly tunnels?: false;
-  /** False if its labs never have objects (`entities` of `inspect`). */
+  /**
+   * False if the recipe's labs never have objects of the product, such as instances (`entities` in `quorate inspect`).
+   */
   readonly objects?: false;
-  /** Default memory limit of a node in MiB. Default: 256. */
+  /** The memory limit of a node in MiB, unless the user sets another. Default: 256. */
   readonly memoryMiB?: number;
   readonly databases: readonly DatabaseInfo[];
-  /** What its own warnings mean, by their code. */
+  /** The meanings of the recipe's own warnings, by warning code. */
   readonly warnings?: Readonly<Record<string, string>>;
   readonly parameters: readonly Parameter[];
   /** Commands to suggest in the side panel of a node. */
   readonly console: readonly string[];
-  /** Commands for nodes that are not members, by their role (`aside` of a node). */
+  /** Commands to suggest for auxiliary nodes, such as a load balancer, by the node's role. */
   readonly asideConsole?: Readonly<Record<string, readonly string[]>>;
   /** How programs on the user's computer connect. Missing if the recipe does not say. */
   readonly connections?: readonly Connection[];
@@ -41,22 +43,21 @@ export interface Recipe {
   readonly privileges: readonly Privilege[];
   /** Whether nodes can be added and removed. */
   readonly canResize: boolean;
-  /** Its labs have a logical network, which can be drawn and traced. */
+  /** Set if the recipe's labs have a logical network, which can be drawn and traced. */
   readonly hasNetwork?: true;
   /** Actions for running labs, in the order of the menu. */
   readonly flows: readonly Action[];
-  /**
-   * Title and description of the files that labs are deployed with, e.g. `Preseeds`. Missing if there are none.
-   * `none`: why a lab may have none. `where`: the setting that a lab needs to have files.
-   */
+  /** Describes the files that labs are deployed with, e.g. preseeds. Missing if there are none. */
   readonly documents?: {
     readonly title: string;
     readonly help: string;
+    /** Why a lab may have no such files. */
     readonly none?: string;
+    /** The setting that a lab needs in order to have such files. */
     readonly where?: Where;
   };
   readonly image: ImageState;
-  /** Why the last build of one of its images failed. */
+  /** Why the last build of one of the recipe's images failed. */
   readonly imageError?: Failure;
   /** The database that drills write to. Missing if the recipe has no drills. */
   readonly drills?: { readonly database: string };
@@ -65,11 +66,11 @@ export interface Recipe {
 }
 
 /**
- * A template for using a lab from the user's computer: `quorate forward` to a port, then a client. Quorate only shows
- * these commands.
+ * A template for using a lab from the user's computer: first `quorate forward` to a port, then a client's commands.
+ * Quorate shows these commands, but does not run them.
  */
 export interface Connection {
-  /** What it connects to, e.g. `OVN Northbound`. */
+  /** What the client connects to, e.g. `OVN Northbound`. */
   readonly title: string;
   /**
    * The TCP port in the nodes, or the key of the integer setting that holds it. If the database on that port has a
@@ -81,16 +82,16 @@ export interface Connection {
    * port on 127.0.0.1. They fetch passwords and keys with `quorate exec` or `quorate cp`, so that none is shown.
    */
   readonly commands: readonly string[];
-  /** The setting that a lab needs for it. */
+  /** The setting that a lab needs for this connection. */
   readonly where?: Where;
 }
 
 /** A privilege of a node, and its reason. */
 export interface Privilege {
   readonly text: string;
-  /** Set if root in a node can use it to take over the machine that the node runs on. */
+  /** Set if root in a node can use the privilege to take over the machine that the node runs on. */
   readonly overHost?: true;
-  /** Key of a boolean setting. The privilege is only granted if it is on. */
+  /** The key of a boolean setting that must be on for the privilege to be granted. */
   readonly with?: string;
 }
 
@@ -106,15 +107,15 @@ export interface Action {
   readonly group: string;
   /** Whether it applies to the whole lab or to one node. */
   readonly on: 'lab' | 'node';
-  /** Which node to choose, e.g. `The standby to promote.` Missing if the title says it. */
+  /** Which node to choose, e.g. `The standby to promote.` Missing if the title already says so. */
   readonly whichNode?: string;
   /**
    * What the action repairs. `server`: it starts a stopped server. `old primary`: it makes an old primary a standby.
    */
   readonly repairs?: 'server' | 'old primary' | 'quorum';
-  /** Set for the action that promotes its node manually. */
+  /** Set if the action manually promotes the node that it runs on. */
   readonly promotes?: Promotes;
-  /** Set if its purpose is to create a second primary (split brain). */
+  /** Set if the action's purpose is to create a second primary (split brain). */
   readonly splits?: true;
   readonly parameters: readonly Parameter[];
   /** The data that will be lost, for the confirmation before it runs. Missing if none will. */
@@ -123,14 +124,14 @@ export interface Action {
   readonly where?: Where;
 }
 
-/** What a promotion does with the other servers, for its forecast. */
+/** What a promotion does to the other servers. Quorate uses this to tell the user what to expect. */
 export interface Promotes {
   /**
-   * The states of an old primary in which the promotion demotes or kills it, provided that no partition separates the
+   * The promotion demotes or kills the old primary if that is in one of these states, and no partition separates the
    * two nodes. Empty if Quorate does not know what the action's steps do.
    */
   readonly ends: readonly ('responding' | 'hung' | 'paused')[];
-  /** What else it does, in whole sentences. */
+  /** What else the promotion does, in whole sentences. */
   readonly also?: string;
 }
 
@@ -179,10 +180,10 @@ export interface Parameter {
   readonly unit?: string;
   /** The values of a choice. */
   readonly choices?: readonly { readonly value: string; readonly title: string }[];
-  /** The text can have several lines, e.g. a preseed. */
+  /** Set if the text can have several lines, e.g. a preseed. */
   readonly lines?: true;
-  /** The text must not be empty. */
+  /** Set if the text must not be empty. */
   readonly required?: true;
-  /** Rarely changed, so forms hide it by default. */
+  /** Set if the setting is rarely changed, so that forms hide it by default. */
   readonly rare?: true;
 }

@@ -14,14 +14,14 @@ import type { DiskFault } from '../model/disk.ts';
  */
 export interface Walkthrough {
   readonly title: string;
-  /** One sentence for the card on Home. */
+  /** One sentence for the walkthrough's entry on the home screen. */
   readonly summary: string;
   /** How long it takes, in minutes. */
   readonly minutes: number;
   readonly needs: LabNeeds;
   /**
-   * Variables for nodes that are only known in a running lab. Each maps to the field that holds the node's name, e.g.
-   * `$leader` to `databases.nb.quorum.leader`.
+   * Variables for nodes that are only known in a running lab. Each maps to the path of the field in the lab's view that
+   * holds the node's name, e.g. `$leader` to `databases.nb.quorum.leader`.
    */
   readonly find?: Readonly<Record<string, string>>;
   /** What the walkthrough has taught, for the summary at its end. Sentences that can contain `code`. */
@@ -30,7 +30,8 @@ export interface Walkthrough {
 }
 
 /**
- * The lab that a walkthrough needs. The keys are those of lab files; settings that are not named can have any value.
+ * The lab that a walkthrough needs. The keys are those of lab files: `then` lists the follow-ups, and `on` is the
+ * engine target. Settings that are not named can have any value.
  */
 export type LabNeeds = Pick<RequestInput, 'recipe' | 'memoryMiB' | 'settings' | 'then' | 'on'> & {
   /** Set only if the walkthrough names the folder of its recipe. */
@@ -38,7 +39,7 @@ export type LabNeeds = Pick<RequestInput, 'recipe' | 'memoryMiB' | 'settings' | 
   readonly nodes: number;
 };
 
-/** A lab of a walkthrough, with every privilege that its recipe can grant. */
+/** A lab that a walkthrough deploys, with all the privileges that its recipe may give to the nodes. */
 export interface RequestedLab {
   readonly title: string;
   readonly needs: LabNeeds;
@@ -61,12 +62,12 @@ export type WalkthroughInline =
   | { readonly type: 'strong' | 'emphasis' | 'deleted'; readonly content: readonly WalkthroughInline[] }
   /** A web page (`https:` or `http:`). */
   | { readonly type: 'link'; readonly url: string; readonly content: readonly WalkthroughInline[] }
-  /** Words that stand for something on the screen, which is highlighted while they are hovered or focused. */
+  /** Text that refers to something on the screen. That thing is highlighted while the text is hovered or focused. */
   | { readonly type: 'pointer'; readonly to: PointerTarget; readonly content: readonly WalkthroughInline[] };
 
 /**
- * Something on the screen, by its meaning: `#node-2`, `#leader-nb` (the node that leads it now), `#database-nb`,
- * `#verdict`.
+ * Something on the screen. In Markdown: `#node-2`, `#leader-nb` (the node that currently leads the database `nb`),
+ * `#database-nb`, or `#verdict` (the headline).
  */
 export type PointerTarget =
   | { readonly kind: 'node'; readonly node: string }
@@ -92,32 +93,35 @@ export type WalkthroughBlock =
   | CommandBlock
   | { readonly type: 'checks'; readonly checks: readonly WalkthroughCheck[] }
   | QuestionBlock
-  /** Folded until the learner opens it. It has a title if its summary is more than `Hint` or `Solution`. */
+  /** Collapsed until the learner opens it. It has a title if its `<summary>` says more than `Hint` or `Solution`. */
   | { readonly type: 'hint' | 'solution'; readonly title?: string; readonly blocks: readonly WalkthroughBlock[] };
 
 export interface CommandBlock {
   readonly type: 'command';
   /** Unique in the walkthrough. */
   readonly id: string;
-  /** The node it is typed on. Null for Quorate's own commands, which have an `action`. */
+  /** The node on which the command is typed. Null for a `quorate` command. */
   readonly node: string | null;
   /** As written, e.g. `microovn cluster join $token`. It can have several lines. */
   readonly text: string;
-  /** Its output is saved under this name, for `$NAME` in later commands. */
+  /**
+   * The name of the variable that receives the output, for `$NAME` in later commands. Null if the output is not saved.
+   */
   readonly save: string | null;
   /** True if the command is meant to fail. */
   readonly fails: boolean;
-  /** True if its effect is lost when the node restarts, so a snapshot cannot preserve it. */
+  /** True if the command's effect is lost when the node restarts, so that a snapshot cannot preserve it. */
   readonly volatile: boolean;
+  /** The parsed form of a `quorate` command. Null for a command on a node. */
   readonly action: LabAction | null;
   readonly line: number;
 }
 
-/** What one of Quorate's own commands does with the lab. */
+/** A parsed `quorate` command: what it does to the lab. */
 export type LabAction =
-  /** Without a node, the action applies to all nodes. */
+  /** If `node` is null, the action applies to all nodes. */
   | { readonly verb: 'node'; readonly action: NodeAction; readonly node: string | null }
-  /** `node` can only be null, for all nodes, with the fault `power`. */
+  /** A null `node` means all nodes, and is only allowed with the fault `power`. */
   | { readonly verb: 'disk'; readonly node: string | null; readonly fault: DiskFault; readonly force: boolean }
   | { readonly verb: 'add-member' }
   | { readonly verb: 'remove-member' | 'replace-member'; readonly node: string; readonly force: boolean }
@@ -128,13 +132,14 @@ export type LabAction =
       readonly node: string | null;
       readonly settings: Readonly<Record<string, string>>;
     }
+  /** Runs a drill with the parameters that the command asks for. */
   | { readonly verb: 'drill'; readonly asked: DrillParameters }
   | { readonly verb: 'link'; readonly links: readonly LinkInput[]; readonly seconds?: number }
   | { readonly verb: 'partition'; readonly partition: Partition; readonly network?: string; readonly seconds?: number }
   | { readonly verb: 'heal' }
   /** Runs an experiment that ships with Quorate, or a random one from a seed. */
   | { readonly verb: 'experiment'; readonly source: { readonly shipped: string } | { readonly seed: number } }
-  /** Starts the capture of the app, and does not wait for its end. */
+  /** Starts a packet capture in the app, and does not wait for its end. */
   | { readonly verb: 'capture'; readonly request: CaptureRequest }
   /** Replaces the lab by a new one with the same name. */
   | { readonly verb: 'deploy'; readonly needs: LabNeeds };
@@ -158,7 +163,7 @@ export interface QuestionBlock {
 
 export interface QuestionChoice {
   readonly content: readonly WalkthroughInline[];
-  /** The reason why it is right or wrong, shown once the choice was made; null if there is none. */
+  /** Why the choice is right or wrong, shown after it was picked. Null if the author gave no reason. */
   readonly why: readonly WalkthroughInline[] | null;
   readonly right: boolean;
 }
@@ -172,30 +177,31 @@ export interface ValidationProblem {
   readonly fix?: string;
 }
 
-/** A walkthrough on Home. */
+/** A walkthrough as the home screen lists it. */
 export interface WalkthroughCard {
-  /** How calls name it, e.g. `first-lab`. For a file of the user: its absolute path. */
+  /**
+   * The name by which RPC calls refer to the walkthrough, e.g. `first-lab`. For a user's own file, its absolute path.
+   */
   readonly name: string;
   readonly title: string;
   readonly summary: string;
   readonly minutes: number;
   readonly needs: LabNeeds;
   readonly recipeTitle: string;
-  /** Title of its part of the course. Missing for a file of the user. */
+  /** The title of the course section that contains the walkthrough. Missing for a user's own file. */
   readonly group?: string;
   /** Titles of the steps. */
   readonly steps: readonly string[];
   /**
-   * Whether the walkthrough is part of Quorate. The user has to confirm any other before it starts: see
-   * `WalkthroughFile`.
+   * Whether the walkthrough ships with Quorate. Any other walkthrough needs the user's confirmation before it starts.
    */
   readonly shipped: boolean;
-  /** Null if it was never started. */
+  /** Null if the walkthrough was never started. */
   readonly progress: CardProgress | null;
 }
 
 export interface CardProgress {
-  /** The lab it was last used in. Null if that no longer exists. */
+  /** The lab in which the walkthrough was last used. Null if that lab no longer exists. */
   readonly lab: string | null;
   /** Number of steps that are done. */
   readonly done: number;
@@ -211,16 +217,22 @@ export interface WalkthroughFile {
   /** Null if the file has validation errors. */
   readonly walkthrough: Walkthrough | null;
   readonly problems: readonly ValidationProblem[];
-  /** Passages that may be read differently from what the author meant. The walkthrough can still be started. */
+  /** Text that the parser may read differently from what the author meant. The walkthrough can still be started. */
   readonly warnings?: readonly ValidationProblem[];
   readonly shipped: boolean;
-  /** The labs that it deploys. Missing if it has validation errors. */
+  /** The labs that the walkthrough deploys. Missing if the file has validation errors. */
   readonly labs?: readonly RequestedLab[];
-  /** Every command that the walkthrough offers, plus those that its checks run automatically (`byItself`), in order. */
-  readonly commands: readonly { readonly on: string; readonly text: string; readonly byItself: boolean }[];
+  /** Every command of the walkthrough, in order. */
+  readonly commands: readonly {
+    /** Where the command runs. */
+    readonly on: string;
+    readonly text: string;
+    /** True if a check runs the command automatically. */
+    readonly byItself: boolean;
+  }[];
 }
 
-/** What was recorded in a lab, as the draft of a walkthrough. */
+/** The draft of a walkthrough, generated from the commands that were recorded in a lab. */
 export interface WalkthroughDraft {
   readonly text: string;
   /** Absolute path of the file in which the draft is stored. */

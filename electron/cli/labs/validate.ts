@@ -13,28 +13,27 @@ import { withBaseDirectory } from '../../core/recipes/catalogue.ts';
 import { findNeededRecipe } from '../../features/walkthroughs/needed-recipe.ts';
 
 /**
- * Runs `quorate validate`: checks a lab file, a preseed (a set-up file of LXD or Incus), a walkthrough, an experiment
- * or a recipe, and prints every error and warning with its line. Returns the exit code, which is 2 if there is an
- * error.
- * @param name a file, a recipe folder, or the name of a built-in walkthrough or experiment
+ * Runs `quorate validate`: checks a lab file, a preseed, a walkthrough, an experiment or a recipe, and prints every
+ * error and warning with its line. Returns the exit code, which is 2 if there is an error.
+ * @param pathOrName a file, a recipe folder, or the name of a built-in walkthrough or experiment
  */
-export async function runValidateCommand(cli: CliContext, name: string): Promise<number> {
-  const folder = existsSync(name) ? resolveRecipeFolderPath(name) : null;
-  if (folder !== null) return printRecipeFolderValidation(cli, folder);
-  const path = existsSync(name) ? name : await resolveBuiltInPath(name);
-  const checked = checkFile(
+export async function runValidateCommand(cli: CliContext, pathOrName: string): Promise<number> {
+  const recipeFolder = existsSync(pathOrName) ? resolveRecipeFolderPath(pathOrName) : null;
+  if (recipeFolder !== null) return printRecipeFolderValidation(cli, recipeFolder);
+  const path = existsSync(pathOrName) ? pathOrName : await resolveBuiltInPath(pathOrName);
+  const checkResult = checkFile(
     await readTextFile(path, 'the file'),
     path,
     withBaseDirectory(cli.recipes, resolve(dirname(path))),
   );
-  const { kind, problems, warnings = [], notes } = checked;
-  const file = basename(path);
-  if (!cli.json) for (const note of notes) printNote(cli, `${file}: ${note}`);
-  printResult(cli, 'validate', { file: path, kind, problems, warnings, notes }, () => [
-    ...formatWalkthroughProblems(file, problems, warnings),
-    ...(problems.length > 0 ? [] : [`${file}: ${describeValidFile(cli, checked)}`]),
+  const { kind, problems: errors, warnings = [], notes } = checkResult;
+  const fileName = basename(path);
+  if (!cli.json) for (const note of notes) printNote(cli, `${fileName}: ${note}`);
+  printResult(cli, 'validate', { file: path, kind, problems: errors, warnings, notes }, () => [
+    ...formatWalkthroughProblems(fileName, errors, warnings),
+    ...(errors.length > 0 ? [] : [`${fileName}: ${describeValidFile(cli, checkResult)}`]),
   ]);
-  return problems.length > 0 ? 2 : 0;
+  return errors.length > 0 ? 2 : 0;
 }
 
 /** Returns the path of the built-in walkthrough or experiment with this name, or the name itself if there is none. */
@@ -44,9 +43,13 @@ async function resolveBuiltInPath(name: string): Promise<string> {
     : (listBuiltInExperimentPaths().get(name) ?? name);
 }
 
-function describeValidFile({ recipes }: CliContext, { kind, lab, size, warnings = [] }: CheckedFile): string {
-  const recipeText = lab === null ? '' : ` for ${findNeededRecipe(recipes, lab)?.title ?? lab.recipe}`;
-  const description = `${kind}${recipeText}${size === undefined ? '' : ` with ${size}`}.`;
+function describeValidFile(
+  { recipes }: CliContext,
+  { kind, lab: describedLab, size: contentSummary, warnings = [] }: CheckedFile,
+): string {
+  const recipeText =
+    describedLab === null ? '' : ` for ${findNeededRecipe(recipes, describedLab)?.title ?? describedLab.recipe}`;
+  const description = `${kind}${recipeText}${contentSummary === undefined ? '' : ` with ${contentSummary}`}.`;
   if (warnings.length === 0) return `${description} No mistakes.`;
   return `${description} It can be used, but look at the ${plural(warnings.length, 'warning', 'warnings')}.`;
 }

@@ -4,10 +4,12 @@ import type { FoundResources } from '../../engines/found-resources.ts';
 import type { LabSubnets } from '../../engines/subnets.ts';
 
 /** Everything a plan is made from: what the user asked for, what exists, and what was observed. */
-export interface LabContext<R extends string = string> extends CurrentLabState {
+export interface LabContext<NetworkRole extends string = string> extends CurrentLabState {
   readonly request: LabRequest;
-  readonly subnets: LabSubnets<R>;
-  /** Tag of `Recipe.image` in the engine; for a new member of an upgraded lab, the tag of the next version. */
+  readonly subnets: LabSubnets<NetworkRole>;
+  /**
+   * The tag of `Recipe.image` in the engine. For a new member of an upgraded lab, it is the tag of the upgraded image.
+   */
   readonly image: string;
   /** Tags of `Recipe.otherImages`, by folder. */
   readonly otherImages?: ReadonlyMap<string, string>;
@@ -15,7 +17,7 @@ export interface LabContext<R extends string = string> extends CurrentLabState {
 
 /** The current state of a lab. */
 export interface CurrentLabState {
-  /** Its containers and networks. */
+  /** The lab's containers and networks. */
   readonly found: FoundResources;
   /** A fresh observation; null if no node is running. */
   readonly view: LabView | null;
@@ -23,19 +25,19 @@ export interface CurrentLabState {
 
 /** The input for planning an action that the user has started on a lab. */
 export interface ActionRequest extends LabContext {
-  /** The node it was started on; null for an action of the whole lab. */
+  /** The node on which the action was started. Null for an action on the whole lab. */
   readonly node: string | null;
   /** The action's settings: complete, and validated against its parameters. */
   readonly settings: Readonly<Record<string, Setting>>;
   /** Tag of `Recipe.upgrade.image`, if the recipe has one. */
   readonly nextImage?: string;
-  /** Nodes whose containers already have that image. */
+  /** The nodes whose containers already use `nextImage`. */
   readonly upgradedNodes?: readonly string[];
   /** Set on a retry: the plan then leaves out what the first attempt has done. */
   readonly isRetry?: true;
   /**
-   * Set if an earlier attempt of the action passed its checks and was then interrupted: the nodes that this attempt was
-   * going to delete (`RecipeAction.listDeletedNodes`).
+   * The nodes that an interrupted earlier attempt of this action had given up on, and was going to delete. Only set if
+   * that attempt had passed its checks.
    */
   readonly gaveUp?: readonly string[];
 }

@@ -16,7 +16,7 @@ type StartOptions = Omit<SessionOptions, 'tty'> & Pick<ExecOptions, 'isPoll'>;
  */
 export class NodeAgents {
   /** The agents by node id. A promise resolves to null if the agent did not start. */
-  readonly #agents = new Map<string, Promise<NodeAgent | null>>();
+  readonly #agentCache = new Map<string, Promise<NodeAgent | null>>();
   #isClosed = false;
 
   constructor(
@@ -25,79 +25,84 @@ export class NodeAgents {
   ) {}
 
   /** Starts a command in a node. @throws LabError 'node/not-running' if the node is stopped or paused, 'engine/*' */
-  async start(id: string, argv: readonly string[], options: StartOptions): Promise<NodeProcess> {
-    const agent = await this.#getAgent(id, options.isPoll === true);
+  async start(nodeId: string, argv: readonly string[], options: StartOptions): Promise<NodeProcess> {
+    const agent = await this.#getAgent(nodeId, options.isPoll === true);
     if (options.signal?.aborted === true) throw new LabError('cancelled', 'Cancelled.');
-    if (agent === null) return this.sessions.start(id, argv, { ...options, tty: false });
-    // The mark in the command's environment identifies its processes, so that they can be killed later.
-    const mark = randomUUID();
-    const environment = { ...options.environment, [execMarkerVariable]: mark };
-    return { mark, ...agent.start({ argv, environment, readsStdin: options.stdin }) };
+    if (agent === null) return this.sessions.start(nodeId, argv, { ...options, tty: false });
+    // The tag in the command's environment identifies its processes, so that they can be killed later.
+    const execTag = randomUUID();
+    const environment = { ...options.environment, [execMarkerVariable]: execTag };
+    return { mark: execTag, ...agent.start({ argv, environment, readsStdin: options.stdin }) };
   }
 
   close(): void {
     this.#isClosed = true;
-    for (const agent of this.#agents.values()) void agent.then((started) => started?.close()).catch(() => undefined);
+    for (const agent of this.#agentCache.values())
+      void agent.then((startedAgent) => startedAgent?.close()).catch(() => undefined);
   }
 
   /** Returns the node's cached agent if it is still usable, or else starts a new one. Null if no agent can start. */
-  async #getAgent(id: string, isPoll: boolean): Promise<NodeAgent | null> {
-    const cached = this.#agents.get(id);
-    // Check with the engine that the node is running: on a paused node, the agent would run the command only after the
-    // node is resumed. A poll skips this check, because it is read-only and may simply time out.
-    if (cached !== undefined && (isPoll || (await this.#isRunning(id)))) {
+  async #getAgent(nodeId: string, isPoll: boolean): Promise<NodeAgent | null> {
+    const cached = this.#agentCache.get(nodeId);
+    // Before reusing an agent, check with the engine that the node is running. The agent of a paused node would run the
+    // command only after the node is resumed. A poll skips this check, because it is read-only and may simply time out.
+    if (cached !== undefined && (isPoll || (await this.#isNodeRunning(nodeId)))) {
       const agent = await cached;
       if (agent === null || !agent.ended) return agent;
     }
-    if (cached !== undefined && this.#agents.get(id) === cached) this.#agents.delete(id);
-    // A concurrent call may have opened a new agent in the meantime.
-    const agentPromise = this.#agents.get(id) ?? this.#open(id);
-    this.#agents.set(id, agentPromise);
+    if (cached !== undefined && this.#agentCache.get(nodeId) === cached) this.#agentCache.delete(nodeId);
+    // A concurrent call may have started a new agent in the meantime.
+    const agentPromise = this.#agentCache.get(nodeId) ?? this.#startAgent(nodeId);
+    this.#agentCache.set(nodeId, agentPromise);
     try {
       return await agentPromise;
     } catch (error) {
-      if (this.#agents.get(id) === agentPromise) this.#agents.delete(id);
+      if (this.#agentCache.get(nodeId) === agentPromise) this.#agentCache.delete(nodeId);
       throw error;
     }
   }
 
-  async #isRunning(id: string): Promise<boolean> {
-    return (await this.sessions.inspectNode(id))?.state === 'running';
+  async #isNodeRunning(nodeId: string): Promise<boolean> {
+    return (await this.sessions.inspectNode(nodeId))?.state === 'running';
   }
 
   /**
    * Starts an agent in a node, with a timer that closes the agent once it is idle. Returns null if the agent does not
    * start. In that case the cache entry is deleted so that the next command tries again, unless the node has no Perl.
    */
-  async #open(id: string): Promise<NodeAgent | null> {
-    const process = await this.sessions.start(id, buildNodeProgramCommand('agent'), { tty: false, stdin: true });
-    const getCached = () => this.#agents.get(id);
-    // By now, the caller has cached the promise of this call. Only that entry may be deleted here, not a newer one.
-    const ownCacheEntry = getCached();
-    // Set if the image has no Perl. That is permanent, so the null result stays cached.
+  async #startAgent(nodeId: string): Promise<NodeAgent | null> {
+    const agentProcess = await this.sessions.start(nodeId, buildNodeProgramCommand('agent'), {
+      tty: false,
+      stdin: true,
+    });
+    const getCacheEntry = () => this.#agentCache.get(nodeId);
+    // During the `await` above, `#getAgent` has cached the promise of this call. Only that entry may be deleted here,
+    // not a newer one.
+    const ownCacheEntry = getCacheEntry();
+    // A lack of Perl is permanent, so the null result then stays cached.
     let hasNoPerl = false;
     let stopIdleTimer = () => {};
     const startIdleTimer = () => {
       stopIdleTimer();
       const timer = setTimeout(() => {
         if (!agent.idle || hasNoPerl) return;
-        if (getCached() === ownCacheEntry) this.#agents.delete(id);
+        if (getCacheEntry() === ownCacheEntry) this.#agentCache.delete(nodeId);
         agent.close();
       }, this.idleTimeoutMs);
       timer.unref();
       stopIdleTimer = () => clearTimeout(timer);
     };
-    const agent = new NodeAgent(process.stream, startIdleTimer);
+    const agent = new NodeAgent(agentProcess.stream, startIdleTimer);
     if (this.#isClosed) agent.close();
     if (await agent.started) {
-      // Start the idle timer, because the command that needed the agent may have been cancelled.
+      // Start the idle timer now. If the command that needed the agent was cancelled, nothing else would start it.
       startIdleTimer();
       return agent;
     }
-    const { code } = await process.exitCode();
+    const { code } = await agentProcess.exitCode();
     // 126 means "cannot execute", and 127 "command not found".
     hasNoPerl = code === 126 || code === 127;
-    if (!hasNoPerl && getCached() === ownCacheEntry) this.#agents.delete(id);
+    if (!hasNoPerl && getCacheEntry() === ownCacheEntry) this.#agentCache.delete(nodeId);
     return null;
   }
 }

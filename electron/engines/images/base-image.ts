@@ -8,10 +8,11 @@ import { mmdebstrap } from './mmdebstrap.ts';
 /** Which Debian base image is needed in which engine, and how it may be obtained. */
 export interface BaseImageOptions {
   readonly engine: Engine;
-  /** Whether Debian may be bootstrapped on this machine, which is only possible on Linux. */
+  /** Whether the image may be bootstrapped, i.e. built from Debian's packages on this machine. That needs Linux. */
   readonly canBootstrap: boolean;
   /** Whether the user is root. Defaults to whether this process runs as root. */
   readonly isRoot?: boolean | undefined;
+  /** The Debian release. */
   readonly suite: DebianSuite;
 }
 
@@ -23,8 +24,8 @@ export async function findBaseImage(engine: Engine, suite: DebianSuite): Promise
 
 /**
  * Makes sure that the engine has a Debian base image, and returns its tag. Uses an existing image, else pulls one, else
- * bootstraps one (builds it from Debian's packages on this machine). Another suite (Debian release) is never
- * substituted, because the suite determines which version of a product a lab runs.
+ * bootstraps one. Another suite is never substituted, because the suite determines which version of a product a lab
+ * runs.
  * @throws LabError 'image/unavailable' with what was tried
  */
 export async function ensureBaseImage(
@@ -37,29 +38,31 @@ export async function ensureBaseImage(
   if (existingTag !== null) return existingTag;
   const failedAttempts: string[] = [];
   let fix = `Save the image on a machine that has it, then load it here: \`${engine.traits.cli} load < quorate-base.tar\``;
-  const [bootstrapName, bootstrap] = (canBootstrap ? await findBootstrap(isRoot) : null) ?? [];
-  if (bootstrap === undefined && canBootstrap) fix = describeInstallFix(isRoot);
-  // Runs one method of getting the image, and returns whether it worked. A failure is recorded for the final error.
-  const attempt = async (what: string, work: () => Promise<void>): Promise<boolean> => {
-    onLine(what);
+  const bootstrapProgram = canBootstrap ? await findBootstrapProgram(isRoot) : null;
+  if (canBootstrap && bootstrapProgram === null) fix = describeInstallFix(isRoot);
+  // Runs one method of getting the image, and returns whether it worked. A failure is recorded for the final error, and
+  // its fix, if it has one, replaces the general one.
+  const tryMethod = async (methodTitle: string, work: () => Promise<void>): Promise<boolean> => {
+    onLine(methodTitle);
     try {
       await work();
       return true;
     } catch (error) {
       if (!(error instanceof LabError) || error.code === 'cancelled') throw error;
       const reason = [error.message, error.detail].filter(Boolean).join('\n');
-      failedAttempts.push(`${what}\n${reason}`);
+      failedAttempts.push(`${methodTitle}\n${reason}`);
       fix = error.fix ?? fix;
       onLine(reason);
       return false;
     }
   };
   const registryTag = `debian:${suite}-slim`;
-  if (await attempt(`Pull ${registryTag}`, () => engine.images.pull(registryTag, onLine, signal))) return registryTag;
-  if (bootstrap !== undefined) {
+  if (await tryMethod(`Pull ${registryTag}`, () => engine.images.pull(registryTag, onLine, signal))) return registryTag;
+  if (bootstrapProgram !== null) {
+    const { name: programName, bootstrap } = bootstrapProgram;
     const tag = `quorate/base:${suite}`;
     const build = () => bootstrap(suite, (tar) => engine.images.import({ tag, tar }, signal), onLine, signal);
-    if (await attempt(`Bootstrap Debian (${suite}) with ${bootstrapName}`, build)) return tag;
+    if (await tryMethod(`Bootstrap Debian (${suite}) with ${programName}`, build)) return tag;
   }
   throw new LabError('image/unavailable', 'The base image is missing, and could be neither pulled nor built.', {
     fix,
@@ -68,15 +71,16 @@ export async function ensureBaseImage(
 }
 
 /**
- * Finds an installed bootstrap program that this user can run, and returns its name and the function that runs it.
- * mmdebstrap is preferred, since it is faster and does not need root.
+ * Finds an installed bootstrap program that this user can run. mmdebstrap is preferred, since it is faster and does not
+ * need root.
  */
-async function findBootstrap(isRoot: boolean) {
-  if (await hasProgram(thisHost(), 'mmdebstrap')) return ['mmdebstrap', mmdebstrap] as const;
-  return isRoot && (await hasProgram(thisHost(), 'debootstrap')) ? (['debootstrap', debootstrap] as const) : null;
+async function findBootstrapProgram(isRoot: boolean) {
+  if (await hasProgram(thisHost(), 'mmdebstrap')) return { name: 'mmdebstrap', bootstrap: mmdebstrap };
+  if (isRoot && (await hasProgram(thisHost(), 'debootstrap'))) return { name: 'debootstrap', bootstrap: debootstrap };
+  return null;
 }
 
 function describeInstallFix(isRoot: boolean): string {
-  const install = 'apt-get install mmdebstrap debian-archive-keyring';
-  return `Install the program that can build it, then try again: \`${isRoot ? install : `sudo ${install} uidmap`}\``;
+  const installCommand = 'apt-get install mmdebstrap debian-archive-keyring';
+  return `Install the program that can build it, then try again: \`${isRoot ? installCommand : `sudo ${installCommand} uidmap`}\``;
 }

@@ -6,33 +6,35 @@ import type { IncusApi } from './api.ts';
 import { createRecord, findRecord, removeRecord, updateRecordFacts, type IncusRecord } from './records.ts';
 
 /**
- * The link faults that the `quorate-links` program in an Incus node applies, or that are pending until the node runs.
+ * The link faults of an Incus node. The program `quorate-links` applies them in the node. They are pending while the
+ * node does not run.
  */
 export interface RecordedFaults {
   /** The recorded faults, including those that have expired. */
   readonly links: readonly LabLink[];
-  /** The tag of the image `net`, which provides the program. */
+  /** The tag of Quorate's `net` image, which provides `quorate-links`. */
   readonly image: string;
 }
 
 type FaultedNode = Pick<FoundNode, 'id' | 'name' | 'lab' | 'state' | 'since'>;
 
 /**
- * Returns the name of the record (an Incus profile) that stores a node's faults. The node's own record is not used for
- * this, because Incus sends each change of it to the node's host, which may be offline.
+ * Returns the name of the record (an Incus profile) that stores a node's faults. The record that describes the node
+ * itself cannot hold them, because Incus sends each change of that record to the node's host, which may be offline.
  */
 const getRecordName = ({ name }: Pick<FaultedNode, 'name'>): string => `${name}-links`;
 
 /**
- * Reads a node's faults from its record, or returns null if it has none. A record is ignored in two cases. Its `id`
- * belongs to an earlier node with the same name. Or its `since`, the start time of the node, shows a restart outside
- * Quorate, which ended `quorate-links`.
+ * Reads a node's faults from its record. Returns null if there is no record, or if the record is out of date: it
+ * belongs to an earlier node with the same name, or the node has since been restarted outside Quorate, which ended
+ * `quorate-links`.
  */
 export function readRecordedFaults(node: FaultedNode, records: readonly IncusRecord[]): RecordedFaults | null {
   const { facts } = records.find(({ kind, name }) => kind === 'links' && name === getRecordName(node)) ?? {};
   const links = parseStoredLinks(facts?.['links']);
   if (facts === undefined || links === null || facts['id'] !== node.id) return null;
-  const wasRestarted = node.state === 'running' && facts['since'] !== String(node.since);
+  const { since: startedAt } = node;
+  const wasRestarted = node.state === 'running' && facts['since'] !== String(startedAt);
   return wasRestarted ? null : { links, image: facts['image'] ?? '' };
 }
 
@@ -47,8 +49,8 @@ export async function storeRecordedFaults(
 ): Promise<void> {
   const name = getRecordName(node);
   if (links.length === 0 && node.state !== 'paused') return removeRecord(api, name);
-  const since = node.state === 'running' ? { since: String(node.since) } : {};
-  const facts = { id: node.id, links: JSON.stringify(links), image, ...since };
+  const startTimeFact = node.state === 'running' ? { since: String(node.since) } : {};
+  const facts = { id: node.id, links: JSON.stringify(links), image, ...startTimeFact };
   if ((await findRecord(api, name)) !== null) return updateRecordFacts(api, name, facts);
   return createRecord(api, { name, kind: 'links', facts, labels: { [labelKeys.lab]: node.lab } });
 }

@@ -19,7 +19,7 @@ const labelPrefix = 'user.quorate-label.';
 
 /**
  * Manages the custom volumes of an Incus project, all in one storage pool. Each volume is stored on one host. A
- * container's volume is a file system, and a virtual machine's is a block device (`isDisk`).
+ * container's volume is a file system, and a virtual machine's is a block device.
  */
 export class ClusterVolumes {
   #pool: Promise<string> | null = null;
@@ -68,30 +68,35 @@ export class ClusterVolumes {
       .filter(({ labels }) => Object.keys(labels).length > 0);
   }
 
-  async create(name: string, host: string, labels: Readonly<Record<string, string>>, isDisk: boolean): Promise<void> {
+  async create(
+    name: string,
+    host: string,
+    labels: Readonly<Record<string, string>>,
+    isBlockDevice: boolean,
+  ): Promise<void> {
     await this.api.operation({
       method: 'POST',
       path: await this.#getVolumesPath(),
       query: { target: host },
       purpose: `create the volume ${name}`,
-      body: buildVolumeBody(name, labels, isDisk),
+      body: buildVolumeBody(name, labels, isBlockDevice),
     });
   }
 
   /** Copies a volume on the same host. */
   async copy(
-    copy: { readonly from: string; readonly to: string; readonly host: string; readonly isDisk: boolean },
+    request: { readonly from: string; readonly to: string; readonly host: string; readonly isDisk: boolean },
     labels: Readonly<Record<string, string>>,
     signal: AbortSignal,
   ): Promise<void> {
-    const { from, to, host, isDisk } = copy;
+    const { from, to, host, isDisk: isBlockDevice } = request;
     const source = { type: 'copy', name: from, pool: await this.pool(), volume_only: true, location: host };
     await this.api.operation({
       method: 'POST',
       path: await this.#getVolumesPath(),
       query: { target: host },
       purpose: `copy the volume ${from}`,
-      body: { ...buildVolumeBody(to, labels, isDisk), source },
+      body: { ...buildVolumeBody(to, labels, isBlockDevice), source },
       timeout: copyTimeoutMs,
       signal,
     });
@@ -99,14 +104,14 @@ export class ClusterVolumes {
 
   /** Removes a volume. Succeeds if there is no such volume. */
   async remove(name: string): Promise<void> {
-    const existing = (await this.list()).find((volume) => volume.name === name);
-    if (existing === undefined) return;
+    const existingVolume = (await this.list()).find((volume) => volume.name === name);
+    if (existingVolume === undefined) return;
     const path = `${await this.#getVolumesPath()}/${encodeURIComponent(name)}`;
     await ignoreMissing(
       this.api.operation({
         method: 'DELETE',
         path,
-        query: { target: existing.location },
+        query: { target: existingVolume.location },
         purpose: `remove the volume ${name}`,
       }),
     );
@@ -114,9 +119,8 @@ export class ClusterVolumes {
 
   /**
    * Prepares the volumes of a new node. A volume that already exists is reused if the node replaces its previous
-   * instance (`spec.takesOver`), and recreated otherwise.
-   * @returns `made`: the names of the new volumes. `labels`: the labels that the new instance inherits from reused
-   *   volumes
+   * instance, and recreated otherwise.
+   * @returns the names of the new volumes, and the labels that the new instance inherits from reused volumes
    * @throws LabError 'engine/conflict' if a volume with that name belongs to another node
    */
   async prepare(
@@ -124,11 +128,11 @@ export class ClusterVolumes {
     host: string,
   ): Promise<{ readonly made: readonly string[]; readonly labels: Readonly<Record<string, string>> }> {
     const volumeSpecs = spec.volumes ?? [];
-    const existing = volumeSpecs.length === 0 ? [] : await this.list();
+    const existingVolumes = volumeSpecs.length === 0 ? [] : await this.list();
     const createdNames: string[] = [];
     let inheritedLabels = {};
     for (const { name } of volumeSpecs) {
-      const existingVolume = existing.find((volume) => volume.name === name);
+      const existingVolume = existingVolumes.find((volume) => volume.name === name);
       const belongsToOtherNode =
         existingVolume !== undefined &&
         (existingVolume.labels[labelKeys.lab] !== spec.lab || existingVolume.labels[labelKeys.node] !== spec.node);
@@ -137,10 +141,11 @@ export class ClusterVolumes {
           'engine/conflict',
           `A volume named ${name} already exists and does not belong to ${spec.name}.`,
         );
-      if (existingVolume !== undefined && spec.takesOver === true) {
+      const replacesPreviousInstance = spec.takesOver === true;
+      if (existingVolume !== undefined && replacesPreviousInstance) {
         // This label marks a node that joined after the deploy.
-        const added = existingVolume.labels[labelKeys.added];
-        if (added !== undefined) inheritedLabels = { [labelKeys.added]: added };
+        const addedLabel = existingVolume.labels[labelKeys.added];
+        if (addedLabel !== undefined) inheritedLabels = { [labelKeys.added]: addedLabel };
         continue;
       }
       if (existingVolume !== undefined) await this.remove(name);
@@ -150,7 +155,7 @@ export class ClusterVolumes {
           name,
           host,
           { ...spec.labels, [labelKeys.lab]: spec.lab, [labelKeys.node]: spec.node },
-          /* isDisk */ spec.vm === true,
+          /* isBlockDevice */ spec.vm === true,
         );
       createdNames.push(name);
     }
@@ -163,13 +168,12 @@ export class ClusterVolumes {
 }
 
 /**
- * Builds the request body for a volume.
- * @param isDisk whether it is a block volume for a virtual machine. Such a volume is marked as shared, so that a second
- *   machine can read it while the first is stopped
+ * Builds the request body for a volume. A block device is marked as shared, so that a second virtual machine can read
+ * it while the first is stopped.
  */
-function buildVolumeBody(name: string, labels: Readonly<Record<string, string>>, isDisk: boolean): object {
+function buildVolumeBody(name: string, labels: Readonly<Record<string, string>>, isBlockDevice: boolean): object {
   const config = Object.fromEntries(Object.entries(labels).map(([key, value]) => [labelPrefix + key, value]));
-  return isDisk
+  return isBlockDevice
     ? { name, type: 'custom', content_type: 'block', config: { ...config, 'security.shared': 'true' } }
     : { name, type: 'custom', content_type: 'filesystem', config };
 }

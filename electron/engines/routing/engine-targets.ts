@@ -17,17 +17,16 @@ import type { DetectedEngine, EngineTarget, TargetSource } from '../target.ts';
 import { listEngineTargets } from '../discovery/targets.ts';
 
 /**
- * How long discovery waits for engines that had labs before. After that, their labs are shown as unreachable until they
- * respond.
+ * How long to wait for the engines that had labs in an earlier process. After that, their labs are shown as unreachable
+ * until they respond.
  */
 const storedEngineTimeoutMs = 10_000;
 
 /**
- * Manages the set of engines in use, which usually has one member. Discovery is the search for a container engine at
- * the usual addresses, and the main engine is the first that it found. Further engines come from three sources: they
- * responded to the same discovery, had labs in an earlier process (the "stored" engines), or were selected with `--on`.
- * Each engine is a `ConnectedEngine`, whose `watch` tracks its health. Two routes to the same engine count as one. A
- * lab is "hidden" if an earlier engine has a lab of the same name.
+ * Manages the set of engines in use, which usually has one member. The main engine is the first that detection, the
+ * search at the usual addresses, has found. Further engines come from three sources: they responded to the same
+ * detection, had labs in an earlier process (the "stored" engines), or were selected with `--on`. Each engine is a
+ * `ConnectedEngine`, whose `watch` tracks its health. Two routes to the same engine count as one.
  */
 export class EngineTargets {
   readonly #main: ConnectedEngine;
@@ -40,15 +39,12 @@ export class EngineTargets {
   #connectingStoredEngines: Promise<void> | null = null;
   readonly #healthListeners = new Set<(health: EngineHealth) => void>();
   readonly #availabilityListeners = new Set<() => void>();
-  readonly #connecting = new Map<string, Promise<ConnectedEngine>>();
+  readonly #pendingConnections = new Map<string, Promise<ConnectedEngine>>();
 
-  /**
-   * @param options `main`: discovers the main engine. `labStore`: the store of labs seen by earlier processes, whose
-   *   engines are queried too. `targets`: lists the engine targets that are configured on `host`
-   */
   constructor(
     options: {
       readonly main?: EngineWatch | undefined;
+      /** Remembers which engines had labs in earlier processes. */
       readonly labStore?: LabStore | undefined;
       readonly host?: HostEnvironment;
       readonly targets?: TargetSource;
@@ -59,12 +55,13 @@ export class EngineTargets {
     this.#listAllTargets = () => targets(host);
     this.#labStore = labStore;
     this.#main = new ConnectedEngine(main, labStore);
-    let previousDiscovery: DetectedEngine | null = null;
+    let previousDetection: DetectedEngine | null = null;
     main.onChange(() => {
-      const { lastDetected: discovery } = main;
-      // After each new discovery, also use the other engines that responded to it.
-      if (discovery !== previousDiscovery) for (const other of discovery?.otherEngines ?? []) this.#add(other);
-      previousDiscovery = discovery;
+      const { lastDetected: detection } = main;
+      // After each new detection, also use the other engines that responded to it.
+      if (detection !== previousDetection)
+        for (const other of detection?.otherEngines ?? []) this.#addUnlessDuplicate(other);
+      previousDetection = detection;
       this.#onEnginesChanged();
     });
   }
@@ -89,15 +86,15 @@ export class EngineTargets {
   }
 
   /**
-   * Finds the local container engines other than the preferred one that could run a lab; there are none if the user has
-   * chosen an engine. If Podman is preferred, Docker is probed again, since it may have been started after discovery.
+   * Finds the local container engines other than the preferred one that could run a lab. There are none if the user has
+   * chosen an engine. If Podman is preferred, Docker is probed again, since it may have been started after detection.
    * If Docker is installed but unusable, `dockerFix` says how to make it usable.
    */
   async alternatives(): Promise<AlternativeEngines> {
     if (await hasChosenEngine(this.#host)) return { others: [], dockerFix: null };
     const { preferred } = this;
-    const dockerFix = preferred.engine.traits.kind === 'podman' ? await this.#tryDocker() : null;
-    // Exclude remote engines, which can be in use only because they have labs.
+    const dockerFix = preferred.engine.traits.kind === 'podman' ? await this.#connectDockerOrFindFix() : null;
+    // Remote engines may be in use because they have labs, but they are not offered as alternatives.
     const isLocal = ({ target }: ConnectedEngine) =>
       listKnownSockets(this.#host).some((other) => other.targetName === target?.name);
     const others = this.#containerEngines.filter((connected) => connected !== preferred && isLocal(connected));
@@ -105,7 +102,7 @@ export class EngineTargets {
   }
 
   /** Tries to connect to Docker. @returns the fix if Docker is installed but unusable, or else null */
-  async #tryDocker(): Promise<string | null> {
+  async #connectDockerOrFindFix(): Promise<string | null> {
     try {
       await this.getByTarget('docker');
       return null;
@@ -122,7 +119,7 @@ export class EngineTargets {
     return notes.length === 0 ? health : { ...health, notes };
   }
 
-  /** Checks the health of all engines, running discovery if necessary. Returns the health of the preferred one. */
+  /** Checks the health of all engines, running detection if necessary. Returns the health of the preferred one. */
   checkAll(): Promise<EngineHealth> {
     return this.#checkEngines(this.inUse);
   }
@@ -140,7 +137,7 @@ export class EngineTargets {
     return this.current();
   }
 
-  /** Resolves once the engines that had labs before have been queried, or immediately if discovery has not begun. */
+  /** Resolves once the stored engines have been queried, or immediately if no health check has started that yet. */
   async waitForStoredEngines(): Promise<void> {
     await this.#connectingStoredEngines;
   }
@@ -168,15 +165,15 @@ export class EngineTargets {
       const unsubscribe = this.onEngineAvailable(() => {
         if (!isReady()) return;
         unsubscribe();
-        signal.removeEventListener('abort', stop);
+        signal.removeEventListener('abort', onAbort);
         resolve();
       });
-      const stop = () => {
+      const onAbort = () => {
         unsubscribe();
         reject(new LabError('cancelled', 'Cancelled.'));
       };
-      signal.addEventListener('abort', stop, { once: true });
-      if (signal.aborted) stop();
+      signal.addEventListener('abort', onAbort, { once: true });
+      if (signal.aborted) onAbort();
     });
   }
 
@@ -191,16 +188,18 @@ export class EngineTargets {
       if (!existing.isReady) throwUnlessReady(await existing.watch.check());
       return existing;
     }
-    const connecting = this.#connecting.get(name) ?? this.#connect(name).finally(() => this.#connecting.delete(name));
-    this.#connecting.set(name, connecting);
-    return connecting;
+    const pendingConnection =
+      this.#pendingConnections.get(name) ??
+      this.#connectAndAdd(name).finally(() => this.#pendingConnections.delete(name));
+    this.#pendingConnections.set(name, pendingConnection);
+    return pendingConnection;
   }
 
   /**
    * Lists the targets that users can choose, with those in use first.
-   * @param check whether to connect to each and report its health
+   * @param shouldCheckHealth whether to connect to each and report its health
    */
-  async list(check: boolean): Promise<readonly EngineTargetInfo[]> {
+  async list(shouldCheckHealth: boolean): Promise<readonly EngineTargetInfo[]> {
     await this.#waitForMainEngine();
     const targetsInUse = this.inUse.flatMap(({ target }) => target ?? []);
     const unusedTargets = (await this.#listAllTargets()).filter(({ name }) =>
@@ -215,7 +214,7 @@ export class EngineTargets {
         name,
         title,
         isDefault: name === this.preferred.target?.name,
-        ...(check ? { health: await this.#checkTargetHealth(name) } : {}),
+        ...(shouldCheckHealth ? { health: await this.#checkTargetHealth(name) } : {}),
       })),
     );
   }
@@ -248,7 +247,7 @@ export class EngineTargets {
     await Promise.all(this.inUse.map(({ watch }) => watch.close()));
   }
 
-  /** Waits for the first discovery, before which the target of the main engine is unknown. */
+  /** Waits for the first detection, before which the target of the main engine is unknown. */
   async #waitForMainEngine(): Promise<void> {
     if (this.#main.watch.current().state === 'looking') await this.#main.watch.check();
   }
@@ -268,14 +267,14 @@ export class EngineTargets {
       const target = targets.find((other) => other.name === name) ?? createRemovedTarget(name);
       const connect = () => this.#connectTo(target);
       // A placeholder result, so that the engine has a target before it has ever responded.
-      const pendingDiscovery = {
+      const pendingDetection = {
         health: discoveryPendingHealth,
         engine: null,
         target,
         redetect: connect,
         close: () => Promise.resolve(),
       };
-      const connected = new ConnectedEngine(new EngineWatch(connect, pendingDiscovery), this.#labStore, storedListing);
+      const connected = new ConnectedEngine(new EngineWatch(connect, pendingDetection), this.#labStore, storedListing);
       await withFallback(connected.watch.checkWithRetries(), storedEngineTimeoutMs, undefined, { ref: false });
       this.#startUsing(connected);
     });
@@ -283,13 +282,13 @@ export class EngineTargets {
   }
 
   /** Connects to the target with this name, and adds its engine. Throws if the target is unknown or not ready. */
-  async #connect(name: string): Promise<ConnectedEngine> {
+  async #connectAndAdd(name: string): Promise<ConnectedEngine> {
     const targets = await this.#listAllTargets();
     const target = targets.find((other) => other.name === name);
     if (target === undefined) throw createUnknownTargetError(name, [...new Set(targets.map((other) => other.name))]);
     const detected = await this.#connectTo(target);
     throwUnlessReady(detected.health);
-    return this.#add(detected);
+    return this.#addUnlessDuplicate(detected);
   }
 
   async #connectTo(target: EngineTarget): Promise<DetectedEngine> {
@@ -308,8 +307,8 @@ export class EngineTargets {
     return health;
   }
 
-  /** Adds a discovered engine. If it is another route to an engine already in use, returns that one instead. */
-  #add(detected: DetectedEngine): ConnectedEngine {
+  /** Adds a detected engine. If it is another route to an engine already in use, returns that one instead. */
+  #addUnlessDuplicate(detected: DetectedEngine): ConnectedEngine {
     const connected = new ConnectedEngine(new EngineWatch(() => Promise.resolve(detected), detected), this.#labStore);
     const existing = this.inUse.find((other) => other.isSame(connected));
     if (existing === undefined) this.#startUsing(connected);
@@ -342,12 +341,17 @@ export class EngineTargets {
   }
 }
 
+/** Describes the labs that are hidden because an engine further up in `inUse` has a lab of the same name. */
 function describeHiddenLabs({ hiddenLabs, target }: ConnectedEngine): readonly EngineNote[] {
   if (hiddenLabs.length === 0 || target === null) return [];
   const message = `${target.title} has another lab named ${hiddenLabs.join(', ')}, which is not shown.`;
-  const variable = ['docker', 'podman'].includes(target.name) ? 'QUORATE_ENGINE' : 'DOCKER_CONTEXT';
+  const environmentVariable = ['docker', 'podman'].includes(target.name) ? 'QUORATE_ENGINE' : 'DOCKER_CONTEXT';
   return [
-    { message, why: 'An engine before it has a lab of the same name.', fix: `${variable}=${target.name} quorate list` },
+    {
+      message,
+      why: 'An engine before it has a lab of the same name.',
+      fix: `${environmentVariable}=${target.name} quorate list`,
+    },
   ];
 }
 

@@ -6,19 +6,19 @@ import { discoveryPendingHealth } from '../discovery/explain-failure.ts';
 import type { DetectedEngine } from '../target.ts';
 
 /**
- * The delays between discovery attempts after the connection to an engine was lost. After the last one, the user has to
- * trigger discovery.
+ * The delays between attempts to detect an engine after its connection was lost. After the last one, the user has to
+ * ask for another attempt.
  */
 const retryDelaysMs = [500, 1000, 2000, 4000, 8000, 15_000, 30_000, 60_000, 60_000, 60_000];
 
 /**
- * Maintains the connection to one engine and tracks its health. Discovery, the search for the engine, starts with the
- * first `check`. Until it has finished, the health state is `looking`, so nothing has to wait for it at startup. When
- * the engine's event stream closes, the engine may be lost, so it is checked again, with retries for some minutes.
+ * Maintains the connection to one engine and tracks its health. Detection, the search for the engine, starts with the
+ * first `check`. It runs in the background, and meanwhile the health state is `looking`. When the engine's event stream
+ * closes, the engine may be lost, so it is checked again, with retries for some minutes.
  */
 export class EngineWatch {
   private health: EngineHealth = discoveryPendingHealth;
-  private detected: DetectedEngine | null = null;
+  private detection: DetectedEngine | null = null;
   private lastFound: DetectedEngine | null = null;
   private pendingCheck: Promise<EngineHealth> | null = null;
   private retryTimer: NodeJS.Timeout | null = null;
@@ -26,35 +26,35 @@ export class EngineWatch {
   private readonly listeners = new Set<(health: EngineHealth) => void>();
 
   /**
-   * @param detect discovers an engine; tests pass their own
-   * @param found the result of a discovery that has already run
+   * @param detect searches for an engine; tests pass their own
+   * @param initialDetection the result of a detection that has already run
    */
   constructor(
     private readonly detect: () => Promise<DetectedEngine> = () => detectEngine(),
-    found?: DetectedEngine,
+    initialDetection?: DetectedEngine,
   ) {
-    if (found !== undefined) this.adopt(found);
+    if (initialDetection !== undefined) this.adopt(initialDetection);
   }
 
   current(): EngineHealth {
     return this.health;
   }
 
-  /** The last discovery result that had a target, even after the engine was lost. Null if it was never found. */
+  /** The last detection that found an engine, even if that engine has since been lost. Null if none was ever found. */
   get lastDetected(): DetectedEngine | null {
     return this.lastFound;
   }
 
   /**
    * Returns the current engine.
-   * @throws LabError 'engine/unreachable' | 'engine/denied' with the fix while there is none
+   * @throws LabError 'engine/unreachable' | 'engine/denied' if no engine is ready
    */
   engine(): Engine {
-    if (this.detected?.engine) return this.detected.engine;
+    if (this.detection?.engine) return this.detection.engine;
     throw createNotReadyError(this.health);
   }
 
-  /** Checks the health of the current engine, or runs discovery if there is none. Concurrent calls share one check. */
+  /** Checks the health of the current engine, or runs detection if there is none. Concurrent calls share one check. */
   check(): Promise<EngineHealth> {
     this.pendingCheck ??= this.checkOrDiscover().finally(() => {
       this.pendingCheck = null;
@@ -79,23 +79,23 @@ export class EngineWatch {
 
   /** Resolves with the engine as soon as there is one. Rejects when the signal aborts. */
   async whenReady(signal: AbortSignal): Promise<Engine> {
-    if (this.detected?.engine) return this.detected.engine;
+    if (this.detection?.engine) return this.detection.engine;
     return new Promise((resolve, reject) => {
       const cleanUp = () => {
         unsubscribe();
-        signal.removeEventListener('abort', stop);
+        signal.removeEventListener('abort', onAbort);
       };
       const unsubscribe = this.onChange(() => {
-        if (!this.detected?.engine) return;
+        if (!this.detection?.engine) return;
         cleanUp();
-        resolve(this.detected.engine);
+        resolve(this.detection.engine);
       });
-      const stop = () => {
+      const onAbort = () => {
         cleanUp();
         reject(new LabError('cancelled', 'Cancelled.'));
       };
-      signal.addEventListener('abort', stop, { once: true });
-      if (signal.aborted) stop();
+      signal.addEventListener('abort', onAbort, { once: true });
+      if (signal.aborted) onAbort();
     });
   }
 
@@ -104,35 +104,35 @@ export class EngineWatch {
     this.isClosed = true;
     if (this.retryTimer !== null) clearTimeout(this.retryTimer);
     await this.pendingCheck?.catch(() => undefined);
-    // Reset the health first, because callers such as `list` expect an engine while it is `ready`.
+    // Reset the health first, because callers expect an engine for as long as the health is `ready`.
     this.health = discoveryPendingHealth;
     await this.closeEngine();
   }
 
-  /** Checks the current engine. If there is none, or it is no longer ready, closes it and runs discovery. */
+  /** Checks the current engine. If there is none, or it is no longer ready, closes it and runs detection. */
   private async checkOrDiscover(): Promise<EngineHealth> {
-    if (this.detected?.engine) {
-      const health = await this.detected.engine.health();
+    if (this.detection?.engine) {
+      const health = await this.detection.engine.health();
       if (health.state === 'ready') return this.setHealth({ ...health, tried: this.health.tried });
-      // There is no engine during discovery, so the health must not stay `ready`.
+      // There is no engine during detection, so the health must not stay `ready`.
       this.setHealth(discoveryPendingHealth);
       await this.closeEngine();
     }
-    // Search for the same engine again, since a different one would not have its labs.
-    const detected = await (this.lastFound?.redetect ?? this.detect)();
+    // Search for the same engine again, since a different one would not have the same labs.
+    const detection = await (this.lastFound?.redetect ?? this.detect)();
     if (this.isClosed) {
-      await detected.close();
+      await detection.close();
       return this.health;
     }
-    this.adopt(detected);
-    return this.setHealth(detected.health);
+    this.adopt(detection);
+    return this.setHealth(detection.health);
   }
 
-  private adopt(detected: DetectedEngine): void {
-    this.detected = detected;
-    this.health = detected.health;
-    if (detected.target !== undefined) this.lastFound = detected;
-    if (detected.engine !== null) this.watchForLoss(detected.engine);
+  private adopt(detection: DetectedEngine): void {
+    this.detection = detection;
+    this.health = detection.health;
+    if (detection.target !== undefined) this.lastFound = detection;
+    if (detection.engine !== null) this.watchForLoss(detection.engine);
   }
 
   /** Subscribes to the engine's events only to learn when the stream closes. */
@@ -142,13 +142,13 @@ export class EngineWatch {
   }
 
   private async handleLoss(engine: Engine): Promise<void> {
-    if (!this.isClosed && this.detected?.engine === engine) await this.checkWithRetries();
+    if (!this.isClosed && this.detection?.engine === engine) await this.checkWithRetries();
   }
 
   private async closeEngine(): Promise<void> {
-    const detected = this.detected;
-    this.detected = null;
-    await detected?.close();
+    const detection = this.detection;
+    this.detection = null;
+    await detection?.close();
   }
 
   private setHealth(health: EngineHealth): EngineHealth {

@@ -28,11 +28,16 @@ import { truncateUserInput } from '../../core/requests/read-settings.ts';
 import { ResultLines, getResultsFilePath } from '../../lib/state/result-lines.ts';
 import { StateFile } from '../../lib/state/state-file.ts';
 
-/** A trial's run that has not completed. It is stored when the run begins, since its process can be killed. */
-const unfinishedRun = v.object({
+/**
+ * The schema of a trial's run that has not completed. The run is stored when it begins, since its process can be
+ * killed.
+ */
+const unfinishedRunSchema = v.object({
+  /** The id of the run. */
   run: v.string(),
   /** The id of the run's result. */
   result: v.string(),
+  /** The kind of trial. */
   of: v.picklist(trialKinds),
   lab: v.string(),
   at: v.number(),
@@ -41,12 +46,16 @@ const unfinishedRun = v.object({
   cause: v.nullable(v.string()),
   process: v.object({ host: v.string(), pid: v.number(), at: v.number() }),
 });
-export type UnfinishedRun = v.InferOutput<typeof unfinishedRun>;
+export type UnfinishedRun = v.InferOutput<typeof unfinishedRunSchema>;
 
-/** The time at which a lab was deployed under a name that already had results. `deployed` is that name. */
-const deploySchema = v.object({ deployed: v.string(), at: v.number() });
+/** The schema of a record that a lab was deployed under a name that already had results. */
+const deploySchema = v.object({
+  /** The lab's name. */
+  deployed: v.string(),
+  at: v.number(),
+});
 
-const kinds = resultKind.options;
+const allKinds = resultKind.options;
 
 /** The interval for checking whether the process of a run still exists. */
 const livenessPollIntervalMs = 2000;
@@ -54,9 +63,9 @@ const livenessPollIntervalMs = 2000;
 /**
  * The store behind the Results screen: this user's drills, proofs, experiments, Keep writing sessions and captures.
  *
- * A result has two parts: a line with its figures (the key numbers) in a JSON Lines file that all results share, and a
- * full report in its own file. Both are in the state folder and not in the engine, because results outlive their labs.
- * The lines of recipe tests are read by `recipe-folders/storage/test-results.ts`.
+ * A result has two parts. Its summary, also called its figures, is one line in a JSON Lines file that all results
+ * share. Its full report has a file of its own. Both are in the state folder and not in the engine, because results
+ * outlive their labs.
  */
 export class Results {
   readonly lines: { readonly [K in ResultKind]: ResultLines<ResultFigures<K>> };
@@ -67,14 +76,18 @@ export class Results {
   /** @param stateFolder the absolute path of the state folder */
   constructor(private readonly stateFolder: string) {
     const file = getResultsFilePath(stateFolder);
-    const createLinesEntry = <K extends ResultKind>(kind: K) => {
+    const createSummariesEntry = <K extends ResultKind>(kind: K) => {
       const { schema, idOf } = resultKinds[kind];
       return [kind, new ResultLines<ResultFigures<K>>(file, { schema, maxCount: maxResults, keyOf: idOf })] as const;
     };
-    this.lines = Object.fromEntries(kinds.map(createLinesEntry)) as Results['lines'];
-    this.unfinished = new ResultLines(file, { schema: unfinishedRun, maxCount: maxResults, keyOf: ({ run }) => run });
-    // Enough for one lab per result of each kind, and per unfinished run.
-    const maxDeployCount = maxResults * (kinds.length + 1);
+    this.lines = Object.fromEntries(allKinds.map(createSummariesEntry)) as Results['lines'];
+    this.unfinished = new ResultLines(file, {
+      schema: unfinishedRunSchema,
+      maxCount: maxResults,
+      keyOf: ({ run }) => run,
+    });
+    // Enough even if every result and every unfinished run belongs to a different lab.
+    const maxDeployCount = maxResults * (allKinds.length + 1);
     this.#deploys = new ResultLines(file, {
       schema: deploySchema,
       maxCount: maxDeployCount,
@@ -83,26 +96,27 @@ export class Results {
   }
 
   /**
-   * Returns the results of all kinds, newest first. It joins the stored figures with the unfinished runs, and adds as
-   * `stop` how a run ended early. A run without figures is only listed once it has ended early. A result from before
-   * its lab's latest deploy is marked `ofEarlierLab`.
+   * Returns the results of all kinds, newest first. A result whose run ended early has a `stop`, which says how. A run
+   * without figures is only listed once it has ended early. A result from before its lab's latest deploy is marked
+   * `ofEarlierLab`.
    */
   list(): readonly ResultEntry[] {
-    const unfinishedRuns = new Map(this.unfinished.list().map((run) => [run.result, run]));
-    // `unfinishedRuns` is keyed by result id. The loop over `storedResults` deletes each run whose result has figures,
-    // which leaves the runs that have none.
-    const storedResults = kinds.flatMap((kind) => this.#listWithFigures(kind) as readonly ResultWithFigures[]);
+    const unmatchedRunsByResultId = new Map(this.unfinished.list().map((run) => [run.result, run]));
+    const storedResults = allKinds.flatMap((kind) => this.#listWithFigures(kind) as readonly ResultWithFigures[]);
     const withFigures = storedResults.map((result) => {
-      const stop =
+      const earlyStop =
         result.kind === 'writing'
           ? findWritingInterruption(result.figures)
-          : findEarlyStop(unfinishedRuns.get(result.id));
-      unfinishedRuns.delete(result.id);
-      return stop === null ? result : { ...result, stop };
+          : findEarlyStop(unmatchedRunsByResultId.get(result.id));
+      unmatchedRunsByResultId.delete(result.id);
+      return earlyStop === null ? result : { ...result, stop: earlyStop };
     });
-    const withoutFigures = [...unfinishedRuns.values()].flatMap((run) => {
-      const stop = findEarlyStop(run);
-      return stop === null ? [] : [{ kind: run.of, id: run.result, lab: run.lab, at: run.at, figures: null, stop }];
+    // The runs that are still unmatched have no figures.
+    const withoutFigures = [...unmatchedRunsByResultId.values()].flatMap((run) => {
+      const earlyStop = findEarlyStop(run);
+      return earlyStop === null
+        ? []
+        : [{ kind: run.of, id: run.result, lab: run.lab, at: run.at, figures: null, stop: earlyStop }];
     });
     const deployTimes = new Map(this.#deploys.list().map(({ deployed, at }) => [deployed, at]));
     return [...withFigures, ...withoutFigures]
@@ -121,22 +135,23 @@ export class Results {
     let pollTimer: NodeJS.Timeout | undefined;
     const poll = () => {
       clearTimeout(pollTimer);
-      // A killed process changes no file, so poll while a result depends on a live process.
+      // A killed process changes no file, so poll for as long as any run or session is in progress.
       const hasLiveProcess =
-        this.unfinished.list().some((run) => findEarlyStop(run) === null) || this.lines.writing.list().some(isWriting);
+        this.unfinished.list().some((run) => findEarlyStop(run) === null) ||
+        this.lines.writing.list().some(isSessionAlive);
       if (hasLiveProcess) pollTimer = setTimeout(poll, livenessPollIntervalMs).unref();
-      const list = this.list();
+      const results = this.list();
       const previousJson = lastJson;
-      lastJson = JSON.stringify(list);
-      if (lastJson !== previousJson) onList(list);
+      lastJson = JSON.stringify(results);
+      if (lastJson !== previousJson) onList(results);
     };
-    const unsubscribers = [...Object.values(this.lines), this.unfinished, this.#deploys].map((lines) =>
-      lines.onChange(poll),
+    const unsubscribers = [...Object.values(this.lines), this.unfinished, this.#deploys].map((store) =>
+      store.onChange(poll),
     );
     poll();
     return () => {
       clearTimeout(pollTimer);
-      for (const stop of unsubscribers) stop();
+      for (const unsubscribe of unsubscribers) unsubscribe();
     };
   }
 
@@ -162,14 +177,14 @@ export class Results {
 
   /** Adds a result or replaces the one with its id, and removes the oldest ones. @throws Error of the file system */
   async store<K extends ResultKind>(kind: K, figures: ResultFigures<K>, report: ResultReport): Promise<void> {
-    // Write the line before the report. Otherwise another process that prunes reports would delete this one as an
+    // Write the summary before the report. Otherwise another process that prunes reports would delete this one as an
     // orphan.
     await this.lines[kind].add(figures);
     await this.storeReport(kind, resultKinds[kind].idOf(figures), report);
   }
 
   /**
-   * Replaces the report of a result that already has a line, and deletes reports without a line.
+   * Replaces the report of a result that already has a summary, and deletes reports that belong to no result.
    * @throws Error of the file system
    */
   async storeReport(kind: ResultKind, id: string, report: ResultReport): Promise<void> {
@@ -198,7 +213,7 @@ export class Results {
     await this.lines.experiment.add(figures);
     await this.#getExperimentFile(report.id).write(JSON.stringify(report));
     const listIds = () => this.lines.experiment.list().map(({ id }) => id);
-    // Only a full list can have dropped a result, whose report is then left over.
+    // Old results are only dropped from a full list, so only then can there be orphaned reports.
     if (listIds().length === maxResults) await removeUnlistedFiles(join(this.stateFolder, 'experiments'), listIds);
   }
 
@@ -266,15 +281,16 @@ function findEarlyStop(run: UnfinishedRun | undefined): RunStop | null {
 }
 
 /** Whether a Keep writing session's process is still alive. A session that has ended stores no process. */
-const isWriting = ({ process }: StoredWriting): boolean => process !== undefined && isOwnerRunning(process);
+const isSessionAlive = ({ process: writingProcess }: StoredWriting): boolean =>
+  writingProcess !== undefined && isOwnerRunning(writingProcess);
 
 const findWritingInterruption = (counts: StoredWriting): RunStop | null =>
-  counts.hasEnded || isWriting(counts) ? null : { how: 'interrupted', title: 'Keep writing', cause: null };
+  counts.hasEnded || isSessionAlive(counts) ? null : { how: 'interrupted', title: 'Keep writing', cause: null };
 
 /**
  * Deletes the files with this extension that are not listed.
- * @param listNamesToKeep returns names without their extension. It is called after the folder was read: a line is
- *   written before its file, so a concurrently added file is always listed
+ * @param listNamesToKeep returns names without their extension. It is called after the folder was read. A name is
+ *   listed before its file is written, so a file that is added concurrently is never deleted
  */
 export async function removeUnlistedFiles(
   folder: string,

@@ -14,12 +14,16 @@ export interface WalkthroughFault {
   readonly message: string;
 }
 
-/** The result of running one step of a walkthrough, with the numbers of its commands and checks. */
+/** The result of running one step of a walkthrough. */
 export interface StepReport {
+  /** The step's title. */
   readonly step: string;
+  /** The number of commands in the step. */
   readonly commands: number;
+  /** The number of checks in the step. */
   readonly checks: number;
   readonly seconds: number;
+  /** The defects that the step revealed. */
   readonly faults: readonly WalkthroughFault[];
 }
 
@@ -39,8 +43,8 @@ export interface PlayWalkthroughOptions {
 /**
  * Tests a walkthrough by running all its commands, solutions and checks on a new lab. A step consists of tasks:
  * commands, and the checks that they fulfil. Each check must be unmet before the commands of its task, and met after
- * them. The test stops after the first step with a fault, because later steps depend on that step, and destroys the lab
- * at the end.
+ * them. The test stops after the first step with a defect, because later steps depend on that step. By default, the lab
+ * is destroyed at the end.
  * @throws LabError if the lab cannot be deployed, or 'cancelled'
  */
 export async function runWalkthrough(
@@ -57,51 +61,50 @@ export async function runWalkthrough(
     await waitForRun(client, runId, signal);
     const shell = new LabShell(lab, { client, engine });
     const reports: StepReport[] = [];
-    const nodes = new StepNodes({ client, lab }, walkthrough);
+    const nodeVariables = new StepNodes({ client, lab }, walkthrough);
     for (const [index, originalStep] of walkthrough.steps.entries()) {
       // Replace variables such as `$leader` in this step by the nodes that they stand for now.
-      await nodes.resolve(index, signal);
-      const report = await playStep(nodes.walkthrough.steps[index] ?? originalStep, shell, options);
+      await nodeVariables.resolve(index, signal);
+      const report = await runStep(nodeVariables.walkthrough.steps[index] ?? originalStep, shell, options);
       reports.push(report);
       options.onStep(report);
       if (report.faults.length > 0) break;
     }
     return reports;
   } finally {
-    if (options.keep !== true) await destroy(client, lab, onProgress);
+    if (options.keep !== true) await destroyLab(client, lab, onProgress);
   }
 }
 
 /** Runs the tasks of one step in order, until one has a defect, and returns the step's report. */
-async function playStep(step: WalkthroughStep, shell: LabShell, options: PlayWalkthroughOptions): Promise<StepReport> {
+async function runStep(step: WalkthroughStep, shell: LabShell, options: PlayWalkthroughOptions): Promise<StepReport> {
   const { client, signal, onProgress } = options;
   const startedAt = performance.now();
   const tasks = groupIntoTasks(step.blocks);
-  const faults: WalkthroughFault[] = [];
-  // `fill` inserts the walkthrough's variables into the command, and `mask` hides secrets.
+  const defects: WalkthroughFault[] = [];
   const run = (command: CommandBlock) => {
     onProgress(`${command.node ?? ''}$ ${shell.mask(shell.fill(command))}`);
     return shell.run(command, signal);
   };
   for (const task of tasks) {
     const result = await playTask(task, { shell, client, signal, run });
-    faults.push(...describeFaults(result));
-    if (faults.length > 0) break;
+    defects.push(...listDefects(result));
+    if (defects.length > 0) break;
   }
   return {
     step: step.title,
     commands: tasks.flatMap(({ commands }) => commands).length,
     checks: tasks.flatMap(({ checks }) => checks).length,
     seconds: Math.round((performance.now() - startedAt) / 100) / 10,
-    faults,
+    faults: defects,
   };
 }
 
 /**
- * Lists the defects that a task revealed: commands that did not end as the walkthrough expects (`failed`), and checks
- * that were met too early or never (`faults`).
+ * Lists the defects that a task revealed: commands that did not end as the walkthrough expects, and checks that were
+ * met too early or never.
  */
-function describeFaults({ failed, faults }: TaskResult): readonly WalkthroughFault[] {
+function listDefects({ failed, faults }: TaskResult): readonly WalkthroughFault[] {
   return [
     ...failed.map(({ command, result }) => ({
       line: command.line,
@@ -120,7 +123,7 @@ function describeFaults({ failed, faults }: TaskResult): readonly WalkthroughFau
 }
 
 /** Destroys the lab. This is cleanup, so Ctrl-C does not cancel it. */
-async function destroy(
+async function destroyLab(
   client: PlayWalkthroughOptions['client'],
   lab: string,
   onProgress: (line: string) => void,

@@ -10,10 +10,13 @@ import { usesPlaceholder } from './preseed.ts';
  * The keys below `cluster` that both LXD and Incus accept (`InitClusterPreseed` in their API). LXD also has
  * `cluster_password`.
  */
-const clusterKeys = [
+const commonClusterKeys = [
   ...['server_name', 'enabled', 'member_config', 'cluster_address', 'cluster_certificate', 'server_address'],
   ...['cluster_token', 'cluster_certificate_path'],
 ];
+
+/** The position of an error that concerns no particular line. */
+const wholePreseed = undefined;
 
 /**
  * Validates a user's preseed (the YAML input of `lxd init --preseed`), and returns every reason why it cannot work in a
@@ -22,26 +25,25 @@ const clusterKeys = [
  * templates, in which Quorate fills in placeholders such as `$NODE`, `$ADDRESS` and `$TOKEN` for each node.
  * Each rule was tested with LXD 5.0.2, which parses preseeds strictly (`yaml.UnmarshalStrict`).
  */
-export function checkPreseed(key: PreseedKey, text: string, settings: PreseedSettings): readonly WireError[] {
-  const preseed = new PreseedText(text, key);
+export function checkPreseed(settingKey: PreseedKey, text: string, settings: PreseedSettings): readonly WireError[] {
+  const preseed = new PreseedText(text, settingKey);
   const { yaml } = preseed;
-  // The text has syntax errors (`yaml.faults`), is empty, or is not a map. An `undefined` position refers to the whole
-  // preseed.
+  // The text has syntax errors, is empty, or is not a map.
   if (yaml.map === null) {
     for (const { at, message, fix } of yaml.faults) preseed.refuse(at, message, fix);
-    const fix = `Write its lines below \`${key}: |\`, or pass a file with \`quorate deploy … --set-file ${key}=FILE\`.`;
-    if (yaml.isEmpty) preseed.refuse(undefined, 'The preseed is empty.');
+    const fix = `Write its lines below \`${settingKey}: |\`, or pass a file with \`quorate deploy … --set-file ${settingKey}=FILE\`.`;
+    if (yaml.isEmpty) preseed.refuse(wholePreseed, 'The preseed is empty.');
     else if (yaml.faults.length === 0)
       preseed.refuse(
-        undefined,
+        wholePreseed,
         'A preseed consists of `key: value` lines. This is not one, and a path is not read here.',
         fix,
       );
     return preseed.errors;
   }
   checkKeys(preseed, settings.dialect);
-  if (key === 'joinPreseed') checkJoin(preseed);
-  else checkBootstrap(preseed, settings);
+  if (settingKey === 'joinPreseed') checkJoinPreseed(preseed);
+  else checkBootstrapPreseed(preseed, settings);
   checkPreseedPoolsAndNetworks(preseed, settings);
   if (!settings.separate && usesPlaceholder(text, 'API_ADDRESS'))
     preseed.refuse(
@@ -52,11 +54,11 @@ export function checkPreseed(key: PreseedKey, text: string, settings: PreseedSet
   return preseed.errors;
 }
 
-/** Rejects unknown keys at the top level and below `cluster`. */
+/** Adds an error for each unknown key at the top level and below `cluster`. */
 function checkKeys(preseed: PreseedText, dialect: LxdDialect): void {
   const { yaml } = preseed;
-  const allowedClusterKeys = [...clusterKeys, ...(dialect.hasPassword ? ['cluster_password'] : [])];
-  const refuseUnknown = (map: unknown, keys: readonly string[]) => {
+  const allowedClusterKeys = [...commonClusterKeys, ...(dialect.hasPassword ? ['cluster_password'] : [])];
+  const checkKeysOf = (map: unknown, keys: readonly string[]) => {
     for (const { key, keyNode } of yaml.entries(map)) {
       const isYamlMergeKey = key === '<<';
       if (keys.includes(key) || isYamlMergeKey) continue;
@@ -65,16 +67,17 @@ function checkKeys(preseed: PreseedText, dialect: LxdDialect): void {
       preseed.refuse(yaml.getPosition(keyNode), `${dialect.title} has no \`${key}\` here.`, fix);
     }
   };
-  refuseUnknown(yaml.map, dialect.preseedKeys);
-  refuseUnknown(yaml.find(['cluster']), allowedClusterKeys);
+  checkKeysOf(yaml.map, dialect.preseedKeys);
+  checkKeysOf(yaml.find(['cluster']), allowedClusterKeys);
 }
 
 /** Checks that the preseed of the first node creates a cluster. */
-function checkBootstrap(preseed: PreseedText, { dialect }: PreseedSettings): void {
+function checkBootstrapPreseed(preseed: PreseedText, { dialect }: PreseedSettings): void {
+  const hasClusterValue = (key: string) => preseed.value('cluster', key) !== '';
   if (!isMap(preseed.yaml.find(['cluster']))) {
     const message = 'This preseed is for a single machine, because it has no `cluster`.';
-    refuseStandalone(preseed, message, 'server_name: $NODE', 'enabled: true');
-  } else if (preseed.value('cluster', 'cluster_token') !== '' || preseed.value('cluster', 'cluster_address') !== '') {
+    addStandaloneError(preseed, message, 'server_name: $NODE', 'enabled: true');
+  } else if (hasClusterValue('cluster_token') || hasClusterValue('cluster_address')) {
     preseed.refuse(
       ['cluster'],
       'This preseed joins a cluster, but the first node creates one.',
@@ -91,14 +94,14 @@ function checkBootstrap(preseed: PreseedText, { dialect }: PreseedSettings): voi
 }
 
 /**
- * Rejects a preseed that has no `cluster` mapping, and suggests the lines to add.
+ * Adds an error for a preseed that has no `cluster` map, and suggests the lines to add.
  * @param lines the lines that are missing below `cluster`
  */
-function refuseStandalone(preseed: PreseedText, message: string, ...lines: readonly string[]): void {
+function addStandaloneError(preseed: PreseedText, message: string, ...lines: readonly string[]): void {
   const hasClusterKey = preseed.yaml.find(['cluster']) !== undefined;
   const instruction = hasClusterKey ? 'Replace this line with:' : 'Add these lines at the end:';
   const missingLines = preseed.formatLines('cluster:', ...lines.map((line) => `  ${line}`));
-  preseed.refuse(hasClusterKey ? ['cluster'] : undefined, message, `${instruction}${missingLines}`);
+  preseed.refuse(hasClusterKey ? ['cluster'] : wholePreseed, message, `${instruction}${missingLines}`);
 }
 
 const describeWrongName = (name: string) =>
@@ -132,8 +135,8 @@ function checkAddresses(preseed: PreseedText, { title }: LxdDialect): void {
     preseed.value('config', key),
   );
   const formatFix = (key: string) => `Write \`${key}: $ADDRESS:8443\` below \`config\`.`;
-  const checkAddress = (key: string, address: string, { canBeLocal }: { readonly canBeLocal: boolean }) => {
-    if (isNodeAddress(address) || (canBeLocal && isWildcardOrLoopback(address))) return;
+  const checkAddress = (key: string, address: string, { mayBeUnreachable }: { readonly mayBeUnreachable: boolean }) => {
+    if (isNodeAddress(address) || (mayBeUnreachable && isWildcardOrLoopback(address))) return;
     const message = isWildcardOrLoopback(address)
       ? `Other nodes cannot connect to "${address}".`
       : `"${address}" is not an address of the node.`;
@@ -142,47 +145,48 @@ function checkAddresses(preseed: PreseedText, { title }: LxdDialect): void {
   if (!coreAddress && !clusterAddress)
     preseed.refuse(['config'], `${title} needs an address for the cluster.`, formatFix('core.https_address'));
   // If the members connect to a separate cluster address, the core address may be a wildcard or a loopback address.
-  if (coreAddress) checkAddress('core.https_address', coreAddress, { canBeLocal: Boolean(clusterAddress) });
-  if (clusterAddress) checkAddress('cluster.https_address', clusterAddress, { canBeLocal: false });
+  if (coreAddress) checkAddress('core.https_address', coreAddress, { mayBeUnreachable: Boolean(clusterAddress) });
+  if (clusterAddress) checkAddress('cluster.https_address', clusterAddress, { mayBeUnreachable: false });
 }
 
 /**
  * Checks that the preseed of the other nodes joins this lab's cluster, with a different name and address for each node.
  */
-function checkJoin(preseed: PreseedText): void {
+function checkJoinPreseed(preseed: PreseedText): void {
   const getClusterValue = (key: string) => preseed.value('cluster', key);
-  const refuse = (key: string, message: string, fix: string) => preseed.refuse(['cluster', key], message, fix);
+  const addClusterError = (key: string, message: string, fix: string) => preseed.refuse(['cluster', key], message, fix);
   if (!isMap(preseed.yaml.find(['cluster']))) {
     const lines = ['enabled: true', 'server_address: $ADDRESS:8443', 'cluster_token: $TOKEN'];
-    refuseStandalone(preseed, 'This preseed does not join a cluster.', ...lines);
+    addStandaloneError(preseed, 'This preseed does not join a cluster.', ...lines);
     return;
   }
   checkEnabled(preseed);
   const token = getClusterValue('cluster_token');
-  // A token contains the member's name, and the product uses that name regardless of the preseed.
-  if (token === '' && getClusterValue('server_name') !== '$NODE')
-    refuse('server_name', 'Each node needs its own name.', 'Write `server_name: $NODE` below `cluster`.');
+  const hasToken = token !== '';
+  // With a token, the name does not matter: the product takes the member's name from the token.
+  if (!hasToken && getClusterValue('server_name') !== '$NODE')
+    addClusterError('server_name', 'Each node needs its own name.', 'Write `server_name: $NODE` below `cluster`.');
   if (
     !getClusterValue('server_address').includes('$ADDRESS') &&
     !preseed.value('config', 'core.https_address').includes('$ADDRESS')
   )
-    refuse(
+    addClusterError(
       'server_address',
       'Each node needs its own address.',
       'Write `server_address: $ADDRESS:8443` below `cluster`.',
     );
-  if (token !== '' && token !== '$TOKEN')
-    refuse('cluster_token', 'This token is for another cluster.', 'Write `cluster_token: $TOKEN`.');
-  if (token === '') checkJoinWithoutToken(preseed);
+  if (hasToken && token !== '$TOKEN')
+    addClusterError('cluster_token', 'This token is for another cluster.', 'Write `cluster_token: $TOKEN`.');
+  if (!hasToken) checkJoinWithoutToken(preseed);
 }
 
 /** Checks a join preseed without a token, which needs the address and the certificate of the cluster instead. */
 function checkJoinWithoutToken(preseed: PreseedText): void {
   const getClusterValue = (key: string) => preseed.value('cluster', key);
-  const refuse = (key: string, message: string, fix: string) => preseed.refuse(['cluster', key], message, fix);
+  const addClusterError = (key: string, message: string, fix: string) => preseed.refuse(['cluster', key], message, fix);
   const peerAddress = getClusterValue('cluster_address');
   if (peerAddress === '') {
-    refuse(
+    addClusterError(
       'cluster_token',
       'The preseed does not say which cluster to join.',
       'Write `cluster_token: $TOKEN` below `cluster`.',
@@ -190,14 +194,14 @@ function checkJoinWithoutToken(preseed: PreseedText): void {
     return;
   }
   if (!peerAddress.includes('$BOOTSTRAP_ADDRESS') && !isNodeAddress(peerAddress))
-    refuse(
+    addClusterError(
       'cluster_address',
       `"${peerAddress}" is not in this lab.`,
       'Write `cluster_address: $BOOTSTRAP_ADDRESS:8443`.',
     );
   const certificateFix = 'Write `cluster_certificate: "$CERTIFICATE"` instead.';
   const path = getClusterValue('cluster_certificate_path');
-  if (path !== '') refuse('cluster_certificate_path', `The nodes have no file ${path}.`, certificateFix);
+  if (path !== '') addClusterError('cluster_certificate_path', `The nodes have no file ${path}.`, certificateFix);
   else if (!getClusterValue('cluster_certificate').includes('$CERTIFICATE'))
-    refuse('cluster_certificate', 'The certificate of the cluster is missing.', certificateFix);
+    addClusterError('cluster_certificate', 'The certificate of the cluster is missing.', certificateFix);
 }

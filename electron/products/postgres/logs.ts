@@ -17,6 +17,7 @@ export const postgresServerLog: LogFile = {
       error: 'error',
       fatal: 'error',
       panic: 'error',
+      // These lines continue the previous message, and have the same level.
       detail: 'same',
       hint: 'same',
       context: 'same',

@@ -14,79 +14,90 @@
   const words = dockWords.log;
   const lab = getLab();
   const logsState = getLogs();
-  // `wanted` is the log line that a warning quotes and that the user asked to see, or null.
-  const { node, file, level, text, targetQuote: wanted } = $derived(logsState);
-  let logs = $state.raw<LogBatch | null>(null);
+  // `targetQuote` is a warning's quote of a log line that the user asked to see, or null.
+  const { node, file, level, text, targetQuote: targetQuote } = $derived(logsState);
+  let loadedLogs = $state.raw<LogBatch | null>(null);
   let error = $state.raw<WireError | null>(null);
 
   const createdAt = $derived(lab.liveView?.createdAt);
   $effect(() => {
     // Resubscribe if the creation time changes, because a walkthrough can replace the lab with one of the same name.
     void createdAt;
-    let joined: LogBatch | null = null;
+    let joinedBatches: LogBatch | null = null;
     const onBatch = (batch: LogBatch) => {
-      joined = joined === null ? batch : joinLogs(joined, batch);
-      logs = joined;
+      joinedBatches = joinedBatches === null ? batch : joinLogs(joinedBatches, batch);
+      loadedLogs = joinedBatches;
       error = null;
     };
-    return lab.client.subscribe('logs', { lab: lab.name }, onBatch, (ended) => (error = ended));
+    return lab.client.subscribe('logs', { lab: lab.name }, onBatch, (subscriptionError) => (error = subscriptionError));
   });
 
   /**
-   * The older lines of the quoted line's log file. They are only fetched if the quoted line is too old to be in `logs`,
-   * and are null until then.
+   * The older lines of the quoted line's log file. They are only fetched if the quoted line is too old to be in
+   * `loadedLogs`, and are null until then.
    */
   let olderLines = $state.raw<readonly LogLine[] | null>(null);
-  const isTooOld = $derived(logs !== null && wanted !== null && findQuotedLine(logs.lines, wanted) === null);
-  // Fetches the older lines: requests a long history of the quoted node's logs, and keeps the lines that precede
-  // `logs`.
+  const isQuotedLineTooOld = $derived(
+    loadedLogs !== null && targetQuote !== null && findQuotedLine(loadedLogs.lines, targetQuote) === null,
+  );
+  // Fetches the older lines: requests a long history of the quoted node's logs, and keeps the lines that precede the
+  // loaded ones.
   $effect(() => {
     olderLines = null;
-    if (!isTooOld || wanted === null) return;
-    const log = { node: wanted.node, file: wanted.log?.file ?? null };
+    if (!isQuotedLineTooOld || targetQuote === null) return;
+    const quotedFileFilter = { node: targetQuote.node, file: targetQuote.log?.file ?? null };
     const onBatch = (batch: LogBatch) => {
-      const [oldestLoadedLine] = filterLogs(logs?.lines ?? [], log);
-      olderLines ??= filterLogs(batch.lines, log).filter(({ at }) => at < (oldestLoadedLine?.at ?? Infinity));
+      const [oldestLoadedLine] = filterLogs(loadedLogs?.lines ?? [], quotedFileFilter);
+      olderLines ??= filterLogs(batch.lines, quotedFileFilter).filter(
+        ({ at }) => at < (oldestLoadedLine?.at ?? Infinity),
+      );
       // Only the first batch is needed.
-      queueMicrotask(() => stop());
+      queueMicrotask(() => unsubscribe());
     };
-    const input = { lab: lab.name, node: wanted.node, long: true };
-    const stop = untrack(() => lab.client.subscribe('logs', input, onBatch, () => (olderLines ??= [])));
-    return stop;
+    const input = { lab: lab.name, node: targetQuote.node, long: true };
+    const unsubscribe = untrack(() => lab.client.subscribe('logs', input, onBatch, () => (olderLines ??= [])));
+    return unsubscribe;
   });
   const allLines = $derived(
-    olderLines === null ? (logs?.lines ?? []) : sortLogLines([...olderLines, ...(logs?.lines ?? [])]),
+    olderLines === null ? (loadedLogs?.lines ?? []) : sortLogLines([...olderLines, ...(loadedLogs?.lines ?? [])]),
   );
-  const marked = $derived(wanted === null ? null : findQuotedLine(allLines, wanted));
+  const quotedLine = $derived(targetQuote === null ? null : findQuotedLine(allLines, targetQuote));
 
   // The nodes in the filter include removed nodes whose lines remain.
-  const nodes = $derived([
+  const nodeChoices = $derived([
     ...new Set([
       ...(lab.liveView?.nodes ?? []).map(({ name }) => name),
-      ...(logs?.lines ?? []).map((line) => line.node),
+      ...(loadedLogs?.lines ?? []).map((line) => line.node),
     ]),
   ]);
-  const shownNode = $derived(node !== null && nodes.includes(node) ? node : null);
-  /** The time at which the lines end while a past view is shown. It is extended to include the marked line. */
-  const until = $derived(lab.past.shownTime === null ? null : Math.max(lab.past.shownTime, marked?.at ?? 0));
-  const filter = $derived({ node: shownNode, file, level, text, until, wanted, marked });
-  const lines = $derived(filterLogs(allLines, filter));
+  const shownNode = $derived(node !== null && nodeChoices.includes(node) ? node : null);
+  /**
+   * The time at which the lines end while a past view is shown, or else null. It is extended to include the quoted
+   * line.
+   */
+  const endTime = $derived(lab.past.shownTime === null ? null : Math.max(lab.past.shownTime, quotedLine?.at ?? 0));
+  // The quote and its line filter nothing. They are included so that `{#key filter}` also resets the list when they
+  // change.
+  const filter = $derived({ node: shownNode, file, level, text, until: endTime, targetQuote, quotedLine });
+  const shownLines = $derived(filterLogs(allLines, filter));
   /** The backend's remarks on the logs: those about the shown node, and all failures. */
-  const notes = $derived((logs?.notes ?? []).filter((note) => note.node === shownNode || note.failed));
+  const notes = $derived((loadedLogs?.notes ?? []).filter((note) => note.node === shownNode || note.failed));
+  const isQuotedLineGone = $derived(quotedLine === null && olderLines !== null);
   const isFiltered = $derived(shownNode !== null || file !== null || level !== 'debug' || text.trim() !== '');
-  const completeFrom = $derived(logs?.completeFrom ?? null);
-  const noLinesText = $derived(until === null ? words.none : words.noneBefore);
+  /** If old lines were dropped because a log was too long, the time from which none are missing. */
+  const completeFrom = $derived(loadedLogs?.completeFrom ?? null);
+  const noLinesText = $derived(endTime === null ? words.none : words.noneBefore);
 </script>
 
 <div class="logs">
   <header>
     <select aria-label={words.node} bind:value={() => shownNode, (name) => (logsState.node = name)}>
       <option value={null}>{words.allNodes}</option>
-      {#each nodes as name (name)}<option value={name}>{name}</option>{/each}
+      {#each nodeChoices as name (name)}<option value={name}>{name}</option>{/each}
     </select>
     <select aria-label={words.file} bind:value={logsState.file}>
       <option value={null}>{words.allFiles}</option>
-      {#each logs?.files ?? [] as name (name)}<option value={name}>{name}</option>{/each}
+      {#each loadedLogs?.files ?? [] as name (name)}<option value={name}>{name}</option>{/each}
     </select>
     <select aria-label={words.level} bind:value={logsState.level}>
       {#each Object.entries(words.levels) as [value, title] (value)}<option {value}>{title}</option>{/each}
@@ -98,23 +109,23 @@
       spellcheck="false"
       bind:value={logsState.text}
     />
-    {#if until !== null}<span class="c-warn">{words.until(formatTimeOfDay(until))}</span>{/if}
+    {#if endTime !== null}<span class="c-warn">{words.until(formatTimeOfDay(endTime))}</span>{/if}
   </header>
   {#if error !== null}<p class="pad c-danger">{error.message}</p>{/if}
   {#if notes.length > 0}
-    {@const joined = notes.map((note) => note.text).join(' ')}
-    <p class="pad note c-warn" role="status" title={joined}>{joined}</p>
+    {@const notesText = notes.map((note) => note.text).join(' ')}
+    <p class="pad note c-warn" role="status" title={notesText}>{notesText}</p>
   {/if}
-  {#if marked === null && olderLines !== null}<p class="pad note c-warn" role="status">{words.lineGone}</p>{/if}
-  {#if lines.length > 0}
+  {#if isQuotedLineGone}<p class="pad note c-warn" role="status">{words.lineGone}</p>{/if}
+  {#if shownLines.length > 0}
     {#key filter}<LogLines
-        {lines}
-        {marked}
-        name={words.of(shownNode)}
-        completeFrom={olderLines === null ? completeFrom : null}
+        lines={shownLines}
+        markedLine={quotedLine}
+        ariaLabel={words.of(shownNode)}
+        completeFromMs={olderLines === null ? completeFrom : null}
         onFollow={() => (logsState.targetQuote = null)}
       />{/key}
-  {:else if logs === null}
+  {:else if loadedLogs === null}
     {#if error === null}<p class="pad sub">{words.loading}</p>{/if}
   {:else}
     <p class="pad sub">

@@ -25,15 +25,13 @@ const repairActions: Readonly<Record<DrillFault, ReturnAction | null>> = {
 };
 
 /**
- * Starts, follows and cancels the drills of one lab, and repairs the node that a drill has broken.
- * A drill is a run in the backend. This class holds the latest state of the run that the drill's card shows. In a
- * `DrillView`, `at` is the time of the fault, or null before the fault, and `remedy` lists the commands that repair the
- * node.
+ * Starts, follows and cancels the drills of one lab, and repairs the node that a drill has broken. A drill is a run in
+ * the backend. This class holds the latest state of the run that the drill panel shows.
  */
 export class DrillTasks {
   #run = $state.raw<RunView | null>(null);
-  /** Whether the last drill started from this page was asked to restore its node afterwards. A retry reuses this. */
-  #shouldRestore = false;
+  /** Whether the last drill started from this page was to repair its node afterwards. A retry reuses this. */
+  #shouldRepair = false;
 
   constructor(
     private readonly shell: Shell,
@@ -65,7 +63,8 @@ export class DrillTasks {
   /** The running step after the measurement, e.g. bringing the node back. Null if there is none. Reactive. */
   get currentStep(): { readonly title: string; readonly note: string } | null {
     const step = this.#run?.steps.find(({ state }) => state === 'running');
-    return this.drill?.outcome == null || step === undefined ? null : step;
+    const isMeasurementOver = this.drill?.outcome != null;
+    return isMeasurementOver && step !== undefined ? step : null;
   }
 
   /** Subscribes to a drill's run and shows it. Returns the function that unsubscribes. */
@@ -82,64 +81,66 @@ export class DrillTasks {
     };
   }
 
-  /** Closes the drill's card. */
+  /** Closes the drill panel. */
   close(): void {
     this.shell.dismissRun(this.lab.name);
   }
 
   async cancel(): Promise<void> {
-    const id = this.#run?.id;
-    if (id !== undefined) await this.shell.attempt(this.lab.client.call('run.cancel', { runId: id }));
+    const runId = this.#run?.id;
+    if (runId !== undefined) await this.shell.attempt(this.lab.client.call('run.cancel', { runId }));
   }
 
   /**
-   * The repair for the node that the drill left broken: the button's title, the action and its commands. Null if the
+   * The button that repairs the node which the drill left broken: its title, the action and its commands. Null if the
    * node is not broken. Reactive.
    */
   get remedy(): { readonly title: string; readonly action: NodeAction; readonly lines: DrillView['remedy'] } | null {
     const { drill } = this;
     if (drill === null) return null;
-    const hasUnrepairedFault = drill.at !== null && drill.remedy.length > 0 && !drill.restored;
+    const { at: faultTime, remedy: repairCommands, restored: isRepaired } = drill;
+    const hasUnrepairedFault = faultTime !== null && repairCommands.length > 0 && !isRepaired;
     if (!hasUnrepairedFault || this.isUnderWay) return null;
-    if (!this.#isBroken(drill)) return null;
-    const { target, fault, remedy: lines } = drill;
+    if (!this.#isNodeBroken(drill)) return null;
+    const { target, fault } = drill;
     const action = repairActions[fault];
-    // If only the engine is involved, the button is named after the node action, e.g. Start.
+    // If all commands go to the engine, the button is named after the node action, e.g. Start.
     const title =
-      action !== null && lines.every(({ on }) => on === 'engine')
+      action !== null && repairCommands.every(({ on }) => on === 'engine')
         ? labWords.break.of(labWords.break.titles[action], target.node)
         : words.bringBack(target.node);
     // A `process` fault has no node action, so its button borrows the icon of Start.
-    return { title, action: action ?? 'start', lines };
+    return { title, action: action ?? 'start', lines: repairCommands };
   }
 
   /**
    * Whether the drill's node is still broken. After a `process` fault, that means its replica is unresponsive. After
    * any other fault, it means that the node is paused, stopped or cut.
    */
-  #isBroken({ target, fault, database }: DrillView): boolean {
+  #isNodeBroken({ target, fault, database: databaseTitle }: DrillView): boolean {
     const view = this.lab.liveView;
     const node = view?.nodes.find(({ name }) => name === target.node);
     if (node === undefined) return false;
     if (fault !== 'process') return node.state === 'paused' || node.state === 'stopped' || node.cut;
-    const replicas = view?.databases.find(({ title }) => title === database)?.replicas ?? [];
+    const replicas = view?.databases.find(({ title }) => title === databaseTitle)?.replicas ?? [];
     return replicas.some((replica) => replica.node === target.node && !replica.answers);
   }
 
   /** Repairs the broken node. */
   async repair(): Promise<void> {
-    const [id, drill] = [this.#run?.id, this.drill];
-    if (id === undefined || drill === null) return;
-    // For the check below, starting a killed process again counts as a restart of the node.
+    const [runId, drill] = [this.#run?.id, this.drill];
+    if (runId === undefined || drill === null) return;
+    // A killed database process has no repair action. For the confirmation below, starting it again counts as a restart
+    // of the node.
     const action = repairActions[drill.fault] ?? 'restart';
-    // Bringing a former primary back can create a second primary. In that case, `check` asks the user whether to go on.
+    // Bringing a former primary back can create a second primary. In that case, the user is asked whether to go on.
     const decision = await new RemedyRunner(this.shell).check(this.lab.name, {
       do: action,
       nodes: [drill.target.node],
     });
     if (decision === 'no') return;
-    const started = await this.shell.attempt(this.lab.client.call('drill.repair', { runId: id }));
-    if (started !== undefined) this.shell.followRun(this.lab.name, started.runId, 'drill');
+    const repairRun = await this.shell.attempt(this.lab.client.call('drill.repair', { runId }));
+    if (repairRun !== undefined) this.shell.followRun(this.lab.name, repairRun.runId, 'drill');
   }
 
   /**
@@ -149,8 +150,7 @@ export class DrillTasks {
   canBreak(fault: DrillFault, node: string): boolean {
     const database = this.database;
     const nodeView = this.lab.liveView?.nodes.find(({ name }) => name === node);
-    if (database === undefined || this.lab.liveView?.runId !== null || nodeView?.state !== 'running' || nodeView.cut)
-      return false;
+    if (database === undefined || !this.#isLabIdle || nodeView?.state !== 'running' || nodeView.cut) return false;
     return fault !== 'process' || database.replicas.some((replica) => replica.node === node && replica.kind !== 'none');
   }
 
@@ -159,38 +159,46 @@ export class DrillTasks {
     const view = this.lab.liveView;
     if (view === null) return;
     const question = buildFaultConfirmation(view, node, fault, { lines: this.lab.nodeLines, measured: true });
-    const shouldRestore = false;
-    if (await this.shell.questions.ask(question)) await this.#beginOrReport(fault, node, shouldRestore);
+    const shouldRepair = false;
+    if (await this.shell.questions.ask(question)) await this.#startOrShowError(fault, node, shouldRepair);
   }
 
   /** Whether the drill failed before injecting its fault, so that the lab is unchanged. Reactive. */
   get canRetry(): boolean {
-    return this.error !== null && this.drill?.at === null && this.lab.liveView?.runId === null;
+    return this.error !== null && this.#isBeforeFault && this.#isLabIdle;
+  }
+
+  get #isBeforeFault(): boolean {
+    return this.drill?.at === null;
+  }
+
+  get #isLabIdle(): boolean {
+    return this.lab.liveView?.runId === null;
   }
 
   /** Starts the same drill again. The user has already agreed to its fault. */
   async retry(): Promise<void> {
-    if (this.drill !== null) await this.#beginOrReport(this.drill.fault, this.drill.target.node, this.#shouldRestore);
+    if (this.drill !== null) await this.#startOrShowError(this.drill.fault, this.drill.target.node, this.#shouldRepair);
   }
 
-  /** Like `begin`, but shows an error to the user instead of throwing it. */
-  #beginOrReport(fault: DrillFault, node: string, restore: boolean): Promise<void> {
-    return this.shell.attempt(this.begin(fault, node, restore));
+  /** Like `start`, but shows an error to the user instead of throwing it. */
+  #startOrShowError(fault: DrillFault, node: string, shouldRepair: boolean): Promise<void> {
+    return this.shell.attempt(this.begin(fault, node, shouldRepair));
   }
 
   /**
    * Starts a drill, and shows it beside the canvas.
-   * @param restore whether the drill repairs the node after the measurement
+   * @param shouldRepair whether the drill repairs the node after the measurement
    * @throws if the backend refuses the drill
    */
-  async begin(fault: DrillFault, target: string, restore: boolean): Promise<void> {
+  async begin(fault: DrillFault, target: string, shouldRepair: boolean): Promise<void> {
     const { name: lab, client } = this.lab;
-    this.#shouldRestore = restore;
+    this.#shouldRepair = shouldRepair;
     await showTrial(
       this.shell,
       this.lab,
       'drill',
-      client.call('lab.drill', { lab, fault, target, restore, limit: drillTimeoutSeconds.usual }),
+      client.call('lab.drill', { lab, fault, target, restore: shouldRepair, limit: drillTimeoutSeconds.usual }),
     );
   }
 

@@ -7,17 +7,18 @@
 
   // The progress line in the link and partition forms while faults are applied. If an image must be built first, it
   // shows the build's output and a Cancel button.
-  const links = getLinks();
+  const linkTasks = getLinks();
   const words = labWords.links;
+  const isBuildingImage = $derived(linkTasks.buildLine !== null);
 </script>
 
-{#if links.isChanging}
+{#if linkTasks.isChanging}
   <div class="progress t12">
     <Mark kind="run" size={14} />
-    <span role="status">{links.buildLine === null ? words.applying : words.building}</span>
-    {#if links.buildLine !== null}
-      <Button small onclick={() => links.cancel()}>{pageWords.common.cancel}</Button>
-      <code class="cut dim" title={links.buildLine}>{links.buildLine}</code>
+    <span role="status">{isBuildingImage ? words.building : words.applying}</span>
+    {#if isBuildingImage}
+      <Button small onclick={() => linkTasks.cancel()}>{pageWords.common.cancel}</Button>
+      <code class="cut dim" title={linkTasks.buildLine}>{linkTasks.buildLine}</code>
     {/if}
   </div>
 {/if}

@@ -13,43 +13,50 @@
   interface Props {
     node: string;
     rows: readonly ReplicaRow[];
-    /** The id of the database whose details are shown below. */
-    chosen: string | undefined;
+    selectedDatabaseId: string | undefined;
   }
-  let { node, rows, chosen }: Props = $props();
+  let { node, rows, selectedDatabaseId }: Props = $props();
 
   const lab = getLab();
-  const words = labWords.node.columns;
-  /** A column is omitted if no replica has a value for it. Server ids take the place of terms if there are none. */
-  const hasTerm = $derived(rows.some(({ replica }) => replica.term !== null));
-  const rowWithServerId = $derived(hasTerm ? undefined : rows.find(({ replica }) => replica.serverId !== null));
-  /** Returns a column's heading: the product's own term if all databases use the same, otherwise a generic one. */
+  const genericHeadings = labWords.node.columns;
+  /** Only if no replica has a term, that column shows server ids instead. A column without any value is omitted. */
+  const hasTermColumn = $derived(rows.some(({ replica }) => replica.term !== null));
+  const rowWithServerId = $derived(hasTermColumn ? undefined : rows.find(({ replica }) => replica.serverId !== null));
+  /** Returns a column's heading: the product's own word if all databases use the same one, otherwise a generic word. */
   function getHeading(column: 'leader' | 'term'): string {
-    const [first, ...others] = new Set(rows.map(({ database }) => database.traits.words[column]));
-    return first === undefined || others.length > 0 ? words[column] : capitaliseFirstLetter(first);
+    const [productWord, ...differingWords] = new Set(rows.map(({ database }) => database.traits.words[column]));
+    return productWord === undefined || differingWords.length > 0
+      ? genericHeadings[column]
+      : capitaliseFirstLetter(productWord);
   }
-  const hasIndex = $derived(rows.some(({ replica }) => replica.index !== null));
+  const hasServerIdColumn = $derived(rowWithServerId !== undefined);
+  const hasIndexColumn = $derived(rows.some(({ replica }) => replica.index !== null));
 </script>
 
 <table>
   <thead>
     <tr>
-      <th scope="col">{words.database}</th><th scope="col">{words.role}</th>
-      {#if hasTerm}<th scope="col" class="n">{getHeading('term')}</th>{:else if rowWithServerId}<th
+      <th scope="col">{genericHeadings.database}</th><th scope="col">{genericHeadings.role}</th>
+      {#if hasTermColumn}<th scope="col" class="n">{getHeading('term')}</th>{:else if rowWithServerId}<th
           scope="col"
           class="n"
         >
           {rowWithServerId.database.traits.words.id}
         </th>{/if}
-      {#if hasIndex}<th scope="col" class="n">{words.index}</th>{/if}<th scope="col">{getHeading('leader')}</th>
+      {#if hasIndexColumn}<th scope="col" class="n">{genericHeadings.index}</th>{/if}<th scope="col">
+        {getHeading('leader')}
+      </th>
     </tr>
   </thead>
   <tbody>
     {#each rows as row (row.database.id)}
       {@const replica = row.replica}
-      <tr class:on={row.database.id === chosen} class:warn={row.disagrees}>
+      <tr class:on={row.database.id === selectedDatabaseId} class:warn={row.disagrees}>
         <td>
-          <button aria-pressed={row.database.id === chosen} onclick={() => lab.selectDatabase(row.database.id, node)}>
+          <button
+            aria-pressed={row.database.id === selectedDatabaseId}
+            onclick={() => lab.selectDatabase(row.database.id, node)}
+          >
             {row.database.short}
           </button>
         </td>
@@ -57,14 +64,16 @@
           <span class="with">
             <Glyph
               kind={getRoleGlyph({ kind: replica.kind, votes: replica.votes !== false })}
-              disagrees={row.disagrees}
+              disagreesAboutLeader={row.disagrees}
             />{formatReplicaRole(replica, row.database)}
           </span>
         </td>
-        {#if hasTerm || rowWithServerId}{@const termOrId = hasTerm ? replica.term : replica.serverId}<td class="n">
+        {#if hasTermColumn || hasServerIdColumn}{@const termOrId = hasTermColumn ? replica.term : replica.serverId}<td
+            class="n"
+          >
             {replica.answers ? (termOrId ?? '') : ''}
           </td>{/if}
-        {#if hasIndex}<td class="n">{replica.answers ? (replica.index ?? '') : ''}</td>{/if}
+        {#if hasIndexColumn}<td class="n">{replica.answers ? (replica.index ?? '') : ''}</td>{/if}
         <td>{row.believedLeader ?? ''}</td>
       </tr>
     {/each}

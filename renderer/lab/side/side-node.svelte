@@ -69,21 +69,23 @@
   );
 </script>
 
-<NodeHead {node} {tasks} {actions} {breaks} {onOpenShell} />
+<NodeHead {node} {tasks} {actions} breakState={breaks} {onOpenShell} />
 
 <BadLinks node={node.name} />
 
 {#if replicaRows.length > 0}
   <Section title={words.replicas}>
-    <Replicas node={node.name} rows={replicaRows} chosen={chosenRow?.database.id} />
+    <Replicas node={node.name} rows={replicaRows} selectedDatabaseId={chosenRow?.database.id} />
   </Section>
 {/if}
 
 <ReplicationLinks node={node.name} />
 
 {#if chosenRow !== undefined}
-  <Section title={words.on(chosenRow.database.short, node.name)} old={lastKnown !== null}>
-    {#snippet note()}{#if lastKnown !== null}{lastKnown}{:else}<Age at={chosenRow.replica.observedAt} />{/if}{/snippet}
+  <Section title={words.on(chosenRow.database.short, node.name)} isStale={lastKnown !== null}>
+    {#snippet note()}{#if lastKnown !== null}{lastKnown}{:else}<Age
+          observedAt={chosenRow.replica.observedAt}
+        />{/if}{/snippet}
     {#if chosenRow.replica.kind === 'none'}
       <p class="sub">{words.noCopy(node.name)}</p>
     {:else if chosenRow.replica.observedAt === null && !chosenRow.replica.answers}
@@ -105,7 +107,7 @@
   <Section
     title={words.memberTitle}
     note={isOld ? labWords.past.lastKnown(member.observedAt ?? 0, null) : member.source}
-    old={isOld}
+    isStale={isOld}
   >
     <Facts facts={listMemberFacts(member)} />
   </Section>

@@ -23,26 +23,27 @@
   interface Props {
     tasks: NodeTasks;
     actions: ActionTasks;
-    breaks: BreakState;
+    breakMenu: BreakState;
     onOpenShell: (node: string) => void;
-    onTry: (node: string, command: string) => void;
-    onFinish: (from?: number) => void;
+    onRunCommand: (node: string, command: string) => void;
+    onFinishDeploy: (from?: number) => void;
     /** How the lab was created: its follow-up actions, and the files that it was created from. */
-    made: LabOrigin;
-    onDocument: (name: string) => void;
+    origin: LabOrigin;
+    onOpenDocument: (name: string) => void;
   }
-  let { tasks, actions, made, breaks, onOpenShell, onTry, onFinish, onDocument }: Props = $props();
+  let { tasks, actions, origin, breakMenu, onOpenShell, onRunCommand, onFinishDeploy, onOpenDocument }: Props =
+    $props();
 
   const lab = getLab();
   const words = labWords.side;
   const view = $derived(lab.view);
-  const pastAt = $derived(lab.past.shownTime);
-  // The selected things. `lab.link` is the key of either a tunnel or a replication link. `lab.object` is part of OVN's
-  // logical network, and `lab.entity` is an object of the product, such as an instance.
+  const pastTime = $derived(lab.past.shownTime);
+  const hasRecordedView = $derived(lab.past.noViewReason === '');
   const node = $derived(view?.nodes.find((one) => one.name === lab.node));
   const database = $derived(view?.databases.find((one) => one.id === lab.database));
   const tunnel = $derived(view?.tunnels.find((one) => getTunnelKey(one) === lab.link));
-  const replication = $derived(lab.links.find(({ key }) => key === lab.link));
+  const replicationLink = $derived(lab.links.find(({ key }) => key === lab.link));
+  /** The selected object of the product, such as an instance. */
   const entity = $derived(
     lab.selectedEntityKey === null
       ? undefined
@@ -51,29 +52,44 @@
 </script>
 
 <aside class="side" data-region="side" aria-label={node?.name ?? database?.title ?? words.lab}>
-  {#if pastAt !== null}<p class="then">
-      {(lab.past.noViewReason === '' ? labWords.past.asItWas : labWords.past.unseen)(pastAt)}
+  {#if pastTime !== null}<p class="then">
+      {hasRecordedView ? labWords.past.asItWas(pastTime) : labWords.past.unseen(pastTime)}
     </p>{/if}
   {#if view === null}
-    <p class="wait">{pastAt === null ? words.waiting : lab.past.noViewReason}</p>
+    <p class="wait">{pastTime === null ? words.waiting : lab.past.noViewReason}</p>
   {:else if lab.selectedObjectId !== null}
-    {#key lab.selectedObjectId}<ObjectPanel id={lab.selectedObjectId} {actions} {onTry} onBreak={breaks.open} />{/key}
+    <!-- An object of OVN's logical network, such as a switch. -->
+    {#key lab.selectedObjectId}<ObjectPanel
+        id={lab.selectedObjectId}
+        {actions}
+        {onRunCommand}
+        onBreakNode={breakMenu.open}
+      />{/key}
   {:else if node !== undefined}
-    <SideNode {node} {tasks} {actions} {made} {breaks} {onOpenShell} {onTry} {onDocument} />
-  {:else if pastAt !== null && lab.node !== null}
-    <p class="wait">{labWords.past.notThere(lab.node, pastAt)}</p>
+    <SideNode
+      {node}
+      {tasks}
+      {actions}
+      made={origin}
+      breaks={breakMenu}
+      {onOpenShell}
+      onTry={onRunCommand}
+      onDocument={onOpenDocument}
+    />
+  {:else if pastTime !== null && lab.node !== null}
+    <p class="wait">{labWords.past.notThere(lab.node, pastTime)}</p>
   {:else if lab.nodes.length > 1}
     <SideNodes {view} />
   {:else if database !== undefined}
     <SideDatabase {view} {database} />
   {:else if tunnel !== undefined}
-    <SideLink {view} link={tunnel} />
-  {:else if replication !== undefined}
-    <SideReplication link={replication} {onTry} />
+    <SideLink {view} {tunnel} />
+  {:else if replicationLink !== undefined}
+    <SideReplication link={replicationLink} onTry={onRunCommand} />
   {:else if entity !== undefined && view.entities !== null}
-    <SideEntity entities={view.entities} {entity} {onTry} />
+    <SideEntity entities={view.entities} {entity} {onRunCommand} />
   {:else}
-    <SideLab {view} {tasks} {made} {onFinish} {onDocument} />
+    <SideLab {view} {tasks} {origin} {onFinishDeploy} {onOpenDocument} />
   {/if}
 </aside>
 

@@ -8,21 +8,22 @@ const words = resultWords.experiment;
 /**
  * Describes whether the experiment lost writes. If it lost none, stale reads or an early end still earn a warning mark.
  */
-function describeOutcome({ verdict, lost, acknowledged, staleReads, complete }: StoredExperiment): ResultOutcome {
+function describeOutcome(stored: StoredExperiment): ResultOutcome {
+  const { verdict, lost: lostCount, acknowledged: acknowledgedCount, staleReads, complete: ranToEnd } = stored;
   if (verdict === 'unknown') return { mark: 'warn', title: words.unknown };
-  if (verdict === 'lost') return { mark: 'danger', title: words.lost(lost ?? 0, acknowledged) };
-  return { mark: complete && staleReads === 0 ? 'ok' : 'warn', title: words.kept(staleReads ?? 0) };
+  if (verdict === 'lost') return { mark: 'danger', title: words.lost(lostCount ?? 0, acknowledgedCount) };
+  return { mark: ranToEnd && staleReads === 0 ? 'ok' : 'warn', title: words.kept(staleReads ?? 0) };
 }
 
 /** Formats a stored experiment for the Results page. */
 export const experimentText: ResultKindFormatter<StoredExperiment> = {
   getOutcome: describeOutcome,
-  getSubject: ({ title, settings, seed, complete }) =>
+  getSubject: ({ title, settings, seed, complete: ranToEnd }) =>
     [
       title,
       ...(seed === undefined ? [] : [words.seed(seed)]),
       ...settings,
-      ...(complete ? [] : [words.incomplete]),
+      ...(ranToEnd ? [] : [words.incomplete]),
     ].join(', '),
   listFigures: (stored) =>
     (['lost', 'withoutWrites', 'staleReads', 'acknowledged'] as const).map((figure) => ({
@@ -30,12 +31,16 @@ export const experimentText: ResultKindFormatter<StoredExperiment> = {
       value: formatExperimentFigure(stored, figure),
       isBad: figure === 'lost' && stored.verdict === 'lost',
     })),
-  identifyTest: ({ name, seed, lab, recipe, settings, complete }) => ({
-    key: `${name} ${String(seed)}`,
-    traits: [
-      ...(lab.startsWith(recipe) ? [] : [recipe]),
-      ...(settings.length === 0 ? [words.defaults] : settings),
-      ...(complete ? [] : [words.incomplete]),
-    ],
-  }),
+  // Results with the same key are runs of the same experiment. The variations tell them apart.
+  identifyTest: ({ name, seed, lab, recipe, settings, complete: ranToEnd }) => {
+    const labNameShowsRecipe = lab.startsWith(recipe);
+    return {
+      key: `${name} ${String(seed)}`,
+      traits: [
+        ...(labNameShowsRecipe ? [] : [recipe]),
+        ...(settings.length === 0 ? [words.defaults] : settings),
+        ...(ranToEnd ? [] : [words.incomplete]),
+      ],
+    };
+  },
 };

@@ -23,19 +23,22 @@ import {
 } from './common-keys.ts';
 import type { FileCause } from './recipe-file.ts';
 
-const pattern = lineShape(200);
+const patternShape = lineShape(200);
 
 /** A single pattern or a list of patterns. Both forms yield a list. */
-const patterns = shortOrLong(
-  transformShape(pattern, (one): readonly string[] => [one]),
+const patternListShape = shortOrLong(
+  transformShape(patternShape, (pattern): readonly string[] => [pattern]),
   textListShape,
 );
 
-const cause: YamlShape<FileCause> = section(
+/**
+ * `section` defines a YAML map with fixed keys, each as `required(shape, help)` or `optional(shape, default, help)`.
+ */
+const causeShape: YamlShape<FileCause> = section(
   'a cause',
   {
     pattern: required(
-      patterns,
+      patternListShape,
       'The text to look for in the error of a client or a status script, in an `outage` or `warning`, or in a recent line of a log of that node. `*` stands for any characters. With a list, any entry may match. If several causes match lines that were logged together, the first cause counts.',
     ),
     sentence: required(
@@ -57,18 +60,15 @@ const cause: YamlShape<FileCause> = section(
 );
 
 /**
- * The schema of the key `causes` in `recipe.yaml`: the product's known error messages. The first entry that matches the
+ * The shape of the key `causes` in `recipe.yaml`: the product's known error messages. The first entry that matches the
  * newest log line applies.
  */
-export const causesShape = listShape(cause, 'a list of causes', { max: 60 });
+export const causesShape = listShape(causeShape, 'a list of causes', { max: 60 });
 
 const roleShape = withRoleWords('leader', 'follower', 'other', 'followers', 'all');
 
-/**
- * A fault step as its author writes it: one step that causes or repairs a trouble. A section is a YAML map with fixed
- * keys, each declared as `required(shape, help)` or `optional(shape, default, help)`.
- */
-const writtenFaultStep = section(
+/** A fault step as its author writes it: one step that causes or repairs a trouble. */
+const rawFaultStepShape = section(
   'a fault step',
   {
     on: optional(
@@ -89,29 +89,27 @@ const writtenFaultStep = section(
   { synonyms: { command: 'run', script: 'run', action: 'do' } },
 );
 
+const invalidStepPlaceholder = { on: 'leader', run: '' } as FaultStep;
+
 /**
  * The shape of a fault step, which must be exactly one of: a script (`run`), an action of the recipe (`do`), or an
- * operation of the engine (`act`). The second argument is the placeholder for a step that cannot be read.
+ * operation of the engine (`act`).
  */
-const faultStep = refineShape(
-  writtenFaultStep,
-  { on: 'leader', run: '' } as FaultStep,
-  (written, { path, findings }): FaultStep => {
-    const { on, run, user: runAs, act } = written;
-    const hasExactlyOneKind = [run, written.do, act].filter((value) => value !== null).length === 1;
-    if (!hasExactlyOneKind && findings.wasRead(path))
-      findings.refuse(path, [
-        'A fault step has exactly one of `run`, `do` and `act`.',
-        'Write a separate step for each.',
-      ]);
-    if (written.do !== null) return { on, do: written.do, with: written.with };
-    return act === null ? { on, run: run ?? '', user: runAs } : { on, act };
-  },
-);
+const faultStepShape = refineShape(rawFaultStepShape, invalidStepPlaceholder, (raw, { path, findings }): FaultStep => {
+  const { on, run, user: runAs, act } = raw;
+  const hasExactlyOneKind = [run, raw.do, act].filter((value) => value !== null).length === 1;
+  if (!hasExactlyOneKind && findings.wasRead(path))
+    findings.refuse(path, [
+      'A fault step has exactly one of `run`, `do` and `act`.',
+      'Write a separate step for each.',
+    ]);
+  if (raw.do !== null) return { on, do: raw.do, with: raw.with };
+  return act === null ? { on, run: run ?? '', user: runAs } : { on, act };
+});
 
-const faultSteps = listShape(faultStep, 'a list of fault steps', { min: 1, max: 12 });
+const faultStepListShape = listShape(faultStepShape, 'a list of fault steps', { min: 1, max: 12 });
 
-const challenge = section('a challenge', {
+const challengeShape = section('a challenge', {
   level: optional(
     enumShape('easy', 'medium'),
     'easy',
@@ -130,18 +128,18 @@ const challenge = section('a challenge', {
   ),
 });
 
-const trouble = section(
+const troubleShape = section(
   'a trouble',
   {
     title: required(titleShape, 'What has happened, e.g. `The WAL that a standby needs was removed`.'),
-    stage: required(faultSteps, 'The fault steps that cause the trouble, in order.'),
+    stage: required(faultStepListShape, 'The fault steps that cause the trouble, in order.'),
     about: optional(roleShape, null, 'The nodes that the expected warning must name.'),
     says: optional(
-      patterns,
+      patternListShape,
       [],
       'Texts that the message or the advice of the expected warning must contain. `*` stands for any characters.',
     ),
-    quotes: optional(pattern, null, 'Text that the line quoted by the expected warning must contain.'),
+    quotes: optional(patternShape, null, 'Text that the line quoted by the expected warning must contain.'),
     harmless: optional(
       booleanShape,
       false,
@@ -149,7 +147,7 @@ const trouble = section(
     ),
     expect: optional(expectedVerdictShape, null, 'The expected verdict in this state, as in `tests`.'),
     mend: optional(
-      faultSteps,
+      faultStepListShape,
       null,
       'The steps that a user would take to repair the trouble. Needed if the advice of the warning is only text, with no button.',
     ),
@@ -170,7 +168,7 @@ const trouble = section(
     ),
     set: optional(settingTextsShape, {}, 'The settings of the test lab.'),
     challenge: optional(
-      challenge,
+      challengeShape,
       null,
       'Offers the trouble as a challenge. If no trouble has this key, all suitable ones are offered as easy challenges.',
     ),
@@ -179,30 +177,31 @@ const trouble = section(
 );
 
 /**
- * The schema of the key `troubles` in `recipe.yaml`: the scripted faults that a recipe declares. The values of their
- * settings are still texts at this stage.
+ * The shape of the key `troubles` in `recipe.yaml`: the scripted faults that a recipe declares. The values of their
+ * settings are left as strings.
  */
-export const troublesShape = transformShape(mapShape(nameShape, trouble, 'troubles by name', { max: 40 }), (all) =>
-  all.map(([id, written]): Trouble => {
-    const { about, says, quotes, mend } = written;
-    // The warning that the trouble must cause. `Trouble` holds it as `says`.
-    const expectedWarning = {
-      texts: says,
-      ...(about === null ? {} : { about }),
-      ...(quotes === null ? {} : { quote: quotes }),
-    };
-    return {
-      name: id,
-      title: written.title,
-      nodes: written.nodes,
-      settings: written.set,
-      stage: written.stage,
-      says: written.harmless ? null : expectedWarning,
-      expect: written.expect,
-      ...(mend === null ? {} : { mend }),
-      ...(written.challenge === null ? {} : { challenge: written.challenge }),
-      ...(written.loses ? { loses: true } : {}),
-      ...(written.leavesNoTrace ? { leavesNoTrace: true } : {}),
-    };
-  }),
+export const troublesShape = transformShape(
+  mapShape(nameShape, troubleShape, 'troubles by name', { max: 40 }),
+  (entries) =>
+    entries.map(([id, raw]): Trouble => {
+      const { about: namedRole, says: expectedTexts, quotes: quotedText, mend: repairSteps } = raw;
+      const expectedWarning = {
+        texts: expectedTexts,
+        ...(namedRole === null ? {} : { about: namedRole }),
+        ...(quotedText === null ? {} : { quote: quotedText }),
+      };
+      return {
+        name: id,
+        title: raw.title,
+        nodes: raw.nodes,
+        settings: raw.set,
+        stage: raw.stage,
+        says: raw.harmless ? null : expectedWarning,
+        expect: raw.expect,
+        ...(repairSteps === null ? {} : { mend: repairSteps }),
+        ...(raw.challenge === null ? {} : { challenge: raw.challenge }),
+        ...(raw.loses ? { loses: true } : {}),
+        ...(raw.leavesNoTrace ? { leavesNoTrace: true } : {}),
+      };
+    }),
 );

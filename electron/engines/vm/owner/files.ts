@@ -5,7 +5,7 @@ import type { MachineNode } from './node.ts';
 import { OwnerApiError } from './api-error.ts';
 import type { StoppedFiles } from './stopped-files.ts';
 
-const tar = '/lib/modules/quorate/bin/tar';
+const guestTarPath = '/lib/modules/quorate/bin/tar';
 
 /**
  * Implements the Docker archive API for virtual machines: files travel as tar archives, which are packed and unpacked
@@ -16,36 +16,39 @@ export class MachineFileAccess {
 
   /** Unpacks an archive in a node. @param folder the absolute path of the destination folder */
   async write(node: MachineNode, folder: string, archive: Buffer): Promise<void> {
-    await this.#withAgent(node, /* writes */ true, async (agent) => {
+    await this.#withAgent(node, /* changesFiles */ true, async (agent) => {
       // Sync, so that as in a container the files survive if the node is killed right afterwards.
-      const { code, stderr } = await agent.run(['sh', '-c', '"$0" -x -f - -C "$1" && sync', tar, folder], archive);
-      if (code !== 0) throw new OwnerApiError(500, stderr.trim());
+      const { code: exitCode, stderr } = await agent.run(
+        ['sh', '-c', '"$0" -x -f - -C "$1" && sync', guestTarPath, folder],
+        archive,
+      );
+      if (exitCode !== 0) throw new OwnerApiError(500, stderr.trim());
     });
   }
 
   /**
-   * Streams the tar of a path to `to`, with backpressure, and closes it.
+   * Streams a tar archive of a path to `destination`, with backpressure, and then closes `destination`.
    * @throws OwnerApiError 404 if there is no such file
    */
-  read(node: MachineNode, path: string, to: Writable): Promise<void> {
-    return this.#withAgent(node, /* writes */ false, async (agent) => {
+  read(node: MachineNode, path: string, destination: Writable): Promise<void> {
+    return this.#withAgent(node, /* changesFiles */ false, async (agent) => {
       // $0 is tar, $1 the folder and $2 the file name. The exit code 44 is our own signal for a missing file.
       const script = '[ -e "$1/$2" ] || exit 44; exec "$0" -c -f - -C "$1" "$2"';
-      const argv = ['sh', '-c', script, tar, posix.dirname(path), posix.basename(path)];
-      const { code, stderr } = await agent.run(argv, undefined, to);
-      if (code === 44) throw new OwnerApiError(404, `Could not find the file ${path} in ${node.stored.name}`);
-      if (code !== 0) throw new OwnerApiError(500, stderr.trim());
-      to.end();
+      const argv = ['sh', '-c', script, guestTarPath, posix.dirname(path), posix.basename(path)];
+      const { code: exitCode, stderr } = await agent.run(argv, undefined, destination);
+      if (exitCode === 44) throw new OwnerApiError(404, `Could not find the file ${path} in ${node.stored.name}`);
+      if (exitCode !== 0) throw new OwnerApiError(500, stderr.trim());
+      destination.end();
     });
   }
 
   /**
-   * Calls `act` with the agent of the node's machine. For a stopped node, a temporary machine provides the agent.
-   * @param writes whether `act` changes files
+   * Calls `useAgent` with the agent of the node's machine. A stopped node has no machine, so a temporary machine
+   * provides the agent.
    */
-  #withAgent<T>(node: MachineNode, writes: boolean, act: (agent: MachineAgent) => Promise<T>): Promise<T> {
+  #withAgent<T>(node: MachineNode, changesFiles: boolean, useAgent: (agent: MachineAgent) => Promise<T>): Promise<T> {
     if (node.status === 'paused')
       throw new OwnerApiError(409, `Container ${node.stored.name} is paused, unpause it first`);
-    return node.machine === null ? this.stopped.use(node, writes, act) : act(node.machine.agent);
+    return node.machine === null ? this.stopped.use(node, changesFiles, useAgent) : useAgent(node.machine.agent);
   }
 }

@@ -7,13 +7,13 @@ export const steadyWritesMs = 2000;
 
 /**
  * The definition of "writes work" that all trials share: writes sent after `since` have been acknowledged for
- * {@link steadyWritesMs} without a pause, and the newest result is an acknowledgement. Single writes may fail in
- * between, as they do on a lossy link.
+ * {@link steadyWritesMs} without a pause, and the newest write with a result was acknowledged. A pause is a gap between
+ * acknowledgements that exceeds a threshold. So single writes may fail in between, as they do on a lossy link.
  */
 export function areWritesWorking(history: WriteHistory, since: Millis, now: Millis): boolean {
   const newestEndedWrite = history.writes.findLast(({ result }) => result !== null);
-  const times = listAcknowledgementTimes(history, since);
-  const lastAcknowledgedAt = times.at(-1);
+  const acknowledgementTimes = listAcknowledgementTimes(history, since);
+  const lastAcknowledgedAt = acknowledgementTimes.at(-1);
   const pauseThresholdMs = getPauseThresholdMs(history);
   if (
     newestEndedWrite?.result !== 'acknowledged' ||
@@ -21,8 +21,10 @@ export function areWritesWorking(history: WriteHistory, since: Millis, now: Mill
     now - lastAcknowledgedAt > pauseThresholdMs
   )
     return false;
-  // The current streak begins with the first acknowledgement after the latest pause.
-  const followsPause = (time: Millis, index: number) => time - (times[index - 1] ?? -Infinity) > pauseThresholdMs;
-  const streakStartedAt = times.findLast(followsPause) ?? lastAcknowledgedAt;
+  // The current streak begins with the first acknowledgement after the latest pause. The very first acknowledgement
+  // also counts as following a pause.
+  const followsPause = (time: Millis, index: number) =>
+    time - (acknowledgementTimes[index - 1] ?? -Infinity) > pauseThresholdMs;
+  const streakStartedAt = acknowledgementTimes.findLast(followsPause) ?? lastAcknowledgedAt;
   return lastAcknowledgedAt - streakStartedAt >= steadyWritesMs;
 }

@@ -24,18 +24,16 @@ interface StepRunnerDependencies {
   readonly force: boolean;
   /**
    * Waits until faults can be ended without losing the user's data. Called before each step that ends faults.
-   * @param ending the nodes that are about to return, and the link faults that will remain. Without it, all faults are
-   *   about to end
+   * @param ending the faults that are about to end; by default, all
    */
   readonly waitUntilSafe: (ending?: EndingFaults) => Promise<void>;
-  /** Whether the experiment's cached view has expired, so that a wait should refresh it to show the latest writes. */
+  /** Whether the experiment's cached view has expired, and so lacks the latest writes. */
   readonly isViewOld: () => boolean;
 }
 
 /**
- * Executes the steps of an experiment's schedule (wait, node, link and disk faults, actions, failover, recovery).
- * `stage.work(id, title, body)` shows each one as a step of the run, and gives the body a `task` for progress notes and
- * `onCommand` for the ledger.
+ * Executes the steps of an experiment's schedule: waits, faults of nodes, links and disks, actions, failovers and
+ * recoveries. `stage.runStep` shows each one as a step of the run.
  */
 export class ScheduleStepRunner {
   readonly #roles: RoleResolver;
@@ -50,12 +48,12 @@ export class ScheduleStepRunner {
 
   /** Executes one step. @throws LabError */
   async run(step: ScheduleStep): Promise<void> {
-    const { stage, trial, dependencies: parts } = this;
+    const { stage, trial, dependencies: dependencies } = this;
     const title = describeScheduleStep(step, trial.lab.recipe.info.actions);
     const withResolvedNodes = async <S extends ScheduleStep>(unresolved: S, task: StepTaskContext): Promise<S> => {
       const nodes = await this.#roles.resolveStepNodes(unresolved, task);
-      const hasRoleOrAlias = nodes.join() !== unresolved.nodes.join();
-      if (hasRoleOrAlias) task.note(formatList(nodes));
+      const hasResolvedRoles = nodes.join() !== unresolved.nodes.join();
+      if (hasResolvedRoles) task.note(formatList(nodes));
       return { ...unresolved, nodes };
     };
     switch (step.kind) {
@@ -64,7 +62,7 @@ export class ScheduleStepRunner {
       case 'node':
         return stage.runStep(step.action, title, async (task, onCommand) => {
           const { nodes } = await withResolvedNodes(step, task);
-          if (isReturnAction(step.action)) await parts.waitUntilSafe({ nodes });
+          if (isReturnAction(step.action)) await dependencies.waitUntilSafe({ nodes });
           await trial.faults.actOnNodes(nodes, step.action, onCommand);
         });
       case 'link':
@@ -74,22 +72,22 @@ export class ScheduleStepRunner {
         );
       case 'action': {
         const { nodes } = await stage.runStep('do', title, (task) => withResolvedNodes(step, task));
-        return parts.actions.run({ action: step.action, node: nodes[0], settings: step.settings });
+        return dependencies.actions.run({ action: step.action, node: nodes[0], settings: step.settings });
       }
       case 'disk': {
         const { nodes } = await stage.runStep('disk', `Find ${formatList(step.nodes.map(formatNodeOrRole))}`, (task) =>
           withResolvedNodes(step, task),
         );
-        return parts.disks.break(nodes, step.fault, parts.force);
+        return dependencies.disks.break(nodes, step.fault, dependencies.force);
       }
       case 'heal':
-        await parts.disks.heal();
+        await dependencies.disks.heal();
         return stage.runStep('heal', title, async (_task, onCommand) => {
-          await parts.waitUntilSafe({ nodes: [], links: 'heal' });
+          await dependencies.waitUntilSafe({ nodes: [], links: 'heal' });
           await trial.faults.heal(onCommand);
         });
       case 'failover':
-        return parts.failoverDriver.failover(title);
+        return dependencies.failoverDriver.failover(title);
       case 'recover':
         return this.#recover(title);
       default:
@@ -105,10 +103,9 @@ export class ScheduleStepRunner {
   async #recover(title: string): Promise<void> {
     const { stage, trial } = this;
     const { failoverDriver } = this.dependencies;
-    // Every node that has been the leader in this trial. The last one leads now.
-    const { leaders } = trial.record;
+    const { leaders: leaderHistory } = trial.record;
     const oldPrimaryClients = trial.clients.nodeClients.filter(
-      ({ node }) => leaders.includes(node) && node !== leaders.at(-1),
+      ({ node }) => leaderHistory.includes(node) && node !== leaderHistory.at(-1),
     );
     for (const client of oldPrimaryClients) client.areWritesPaused = true;
     await this.dependencies.disks.heal();
@@ -127,13 +124,13 @@ export class ScheduleStepRunner {
   async #wait(task: StepTaskContext, durationMs: number): Promise<void> {
     const { changes } = this.trial.clients;
     const wakeTimer = setTimeout(() => changes.notify(), durationMs);
-    // `waitAtMost` calls this condition after each change in the clients. It is never met, so the wait takes its full
+    // `waitAtMost` calls this after each change in the clients. It always returns false, so the wait takes its full
     // duration.
-    const refreshView = () => {
+    const refreshExpiredView = () => {
       if (this.dependencies.isViewOld()) task.notifyChange();
       return false;
     };
-    await changes.waitAtMost(task, durationMs, refreshView).finally(() => clearTimeout(wakeTimer));
+    await changes.waitAtMost(task, durationMs, refreshExpiredView).finally(() => clearTimeout(wakeTimer));
   }
 
   /**
@@ -143,24 +140,25 @@ export class ScheduleStepRunner {
   async #injectLinkFault(step: LinkStep, onCommand: EngineCallRecorder): Promise<void> {
     const { deps, name, timeline } = this.trial;
     // An edit that changes nothing reads the current link faults.
-    const before = (await editLinks(deps, name, (currentLinks) => currentLinks)).links;
+    const previousFaultyLinks = (await editLinks(deps, name, (currentLinks) => currentLinks)).links;
     timeline.recordLinkChange(await this.#applyLinkStep(step, onCommand), {
       title: describeScheduleStep(step, []),
-      before,
+      before: previousFaultyLinks,
     });
   }
 
   /**
-   * Changes the links. The `check` hook waits until that is safe, because replacing an earlier cut reconnects nodes.
+   * Changes the links once that is safe. It can be unsafe, because a new fault may replace a cut and so reconnect
+   * nodes.
    */
   #applyLinkStep(step: LinkStep, onCommand: EngineCallRecorder): Promise<LinksChanged> {
     const { deps, name: lab, record } = this.trial;
-    const options: LinkChangeHooks = {
+    const hooks: LinkChangeHooks = {
       onCommand,
       check: (links) => this.dependencies.waitUntilSafe({ nodes: [], links }),
     };
     if (step.kind === 'partition')
-      return partitionLab(deps, { lab, partition: toStepPartition(step), network: step.network }, options);
-    return setLinks(deps, { lab, links: listStepLinks(step, record.clients) }, options);
+      return partitionLab(deps, { lab, partition: toStepPartition(step), network: step.network }, hooks);
+    return setLinks(deps, { lab, links: listStepLinks(step, record.clients) }, hooks);
   }
 }

@@ -8,7 +8,7 @@ import type { SimulatedUser } from './simulated-user.ts';
 import { containsPattern } from '../../../../shared/text/matches.ts';
 import { catchFailureMessage } from '../condition-waiter.ts';
 
-/** The timeout for the script of a fault step. Some wait for a cluster manager. */
+/** The timeout for the script of a fault step. It is long, because some scripts wait for a failover manager. */
 const scriptTimeoutMs = 180_000;
 
 /**
@@ -26,7 +26,7 @@ export class FaultStepRunner {
   ) {}
 
   /**
-   * Executes fault steps in order. A step with `refused` has to fail with that message.
+   * Executes fault steps in order. A step can expect to be refused, and must then fail with the given message.
    * @returns false if a script reports that it cannot stage its trouble in this lab
    * @throws LabError of the first step that fails
    */
@@ -35,8 +35,11 @@ export class FaultStepRunner {
       const nodes = this.roles.nodes(step.on);
       if ('run' in step) {
         if (!(await this.#runScriptStep(step, nodes))) return false;
-      } else if (step.refused === undefined) await this.#runBuiltInStep(step, nodes);
-      else requireText('The refusal', await catchFailureMessage(this.#runBuiltInStep(step, nodes)), step.refused);
+      } else {
+        const { refused: expectedRefusal } = step;
+        if (expectedRefusal === undefined) await this.#runBuiltInStep(step, nodes);
+        else requireText('The refusal', await catchFailureMessage(this.#runBuiltInStep(step, nodes)), expectedRefusal);
+      }
     }
     return true;
   }
@@ -53,12 +56,14 @@ export class FaultStepRunner {
       await lab.act(step.act, nodes);
     } else if ('do' in step) {
       note(`do ${step.do}`);
-      const isOnNode = user.recipe.actions.some(({ id, on }) => id === step.do && on === 'node');
+      const isNodeAction = user.recipe.actions.some(({ id, on }) => id === step.do && on === 'node');
       const settings = roles.substituteVariables(step.with ?? {});
       // An action on the whole lab runs once, without a node.
-      for (const node of isOnNode ? nodes : [undefined])
+      for (const node of isNodeAction ? nodes : [undefined])
         await user.applyRemedy({ do: 'action', action: step.do, settings, ...(node === undefined ? {} : { node }) });
-      if (step.reports !== undefined) requireText(`The report of ${step.do}`, lab.lastNotes.join(' '), step.reports);
+      const { reports: expectedReport } = step;
+      if (expectedReport !== undefined)
+        requireText(`The report of ${step.do}`, lab.lastNotes.join(' '), expectedReport);
     } else if ('remedy' in step) {
       note(step.remedy);
       if (step.remedy !== 'remove-member') await user.applyRemedy({ do: step.remedy });
@@ -86,35 +91,40 @@ export class FaultStepRunner {
   }
 
   /**
-   * Runs a script on all nodes at once. With `save`, its output becomes the variable of that name.
+   * Runs a script on all nodes at once, and saves its output if the step names a variable for it.
    * @returns false if the script's exit code says that the trouble cannot be staged in this lab
    */
   async #runScriptStep(
-    { run: text, user = null, save }: Extract<FaultStep, { run: string }>,
+    { run: text, user: unixUser = null, save: outputVariable }: Extract<FaultStep, { run: string }>,
     nodes: readonly string[],
   ) {
     const { lab } = this.user;
     this.note(`run on ${formatList(nodes)}`);
-    const script = { text, user, kind: 'step', values: { ...this.roles.values, ...this.#savedOutputs } } as const;
+    const script = {
+      text,
+      user: unixUser,
+      kind: 'step',
+      values: { ...this.roles.values, ...this.#savedOutputs },
+    } as const;
     let canStage = true;
     const runOn = async (node: string) => {
       const result = await lab.run(node, script, scriptTimeoutMs);
       if (result.exitCode === cannotStageExitCode) canStage = false;
-      else if (save === undefined) requireSuccess(result, node, 'The script of the trouble');
-      else this.#savedOutputs[save] = requireSuccess(result, node, 'The script of the trouble').trim();
+      else if (outputVariable === undefined) requireSuccess(result, node, 'The script of the trouble');
+      else this.#savedOutputs[outputVariable] = requireSuccess(result, node, 'The script of the trouble').trim();
     };
-    if (save !== undefined && nodes.length > 1)
-      throw new LabError('input/invalid', `"${save}" cannot be the output of several nodes.`);
+    if (outputVariable !== undefined && nodes.length > 1)
+      throw new LabError('input/invalid', `"${outputVariable}" cannot be the output of several nodes.`);
     await lab.change(() => waitForAll(nodes.map(runOn)));
     return canStage;
   }
 }
 
-/** Throws unless `text` contains the pattern. @param what names the text in the error */
-function requireText(what: string, text: string | null, pattern: string): void {
+/** Throws unless `text` contains the pattern. @param textLabel names the text in the error */
+function requireText(textLabel: string, text: string | null, pattern: string): void {
   if (!containsPattern(text ?? '', pattern))
     throw new LabError(
       'command/failed',
-      `${what} should have "${pattern}", but is ${text === null ? 'missing' : `"${text}"`}.`,
+      `${textLabel} should have "${pattern}", but is ${text === null ? 'missing' : `"${text}"`}.`,
     );
 }

@@ -3,25 +3,25 @@ import type { CommandBlock } from '../../../../shared/walkthrough/walkthrough.ts
 import { hasExpectedOutcome, type WalkthroughCommandResult } from './command-result.ts';
 
 /** The number of lines at the end of an output that the walkthrough pane shows. */
-const shownLines = 40;
+const maxShownOutputLines = 40;
 /** The exit code of timeout(1) when the time is up. */
 const timeoutExitCode = 124;
 
-const notRunState: CommandState = { state: 'todo', note: '', output: '' };
+const initialState: CommandState = { state: 'todo', note: '', output: '' };
 
 /**
  * Tracks the state of each command of a walkthrough (to do, running, done or failed) since its lab was last restored.
  */
 export class CommandStates {
   readonly #states = new Map<string, CommandState>();
-  /** The number of runs in progress, by command ID. */
-  readonly #running = new Map<string, number>();
+  /** The number of executions in progress, by command ID. */
+  readonly #executionCounts = new Map<string, number>();
 
   constructor(private readonly onChange: () => void) {}
 
   get({ id }: CommandBlock): CommandState {
-    const last = this.#states.get(id) ?? notRunState;
-    return (this.#running.get(id) ?? 0) > 0 ? { ...notRunState, state: 'running' } : last;
+    const recordedState = this.#states.get(id) ?? initialState;
+    return (this.#executionCounts.get(id) ?? 0) > 0 ? { ...initialState, state: 'running' } : recordedState;
   }
 
   /** Whether the command has had its expected outcome once, even if it is running again. */
@@ -31,31 +31,31 @@ export class CommandStates {
 
   /** Marks a command as running until the returned function is called. */
   begin({ id }: CommandBlock): () => void {
-    const changeRunCount = (change: number) => {
-      this.#running.set(id, (this.#running.get(id) ?? 0) + change);
+    const addToExecutionCount = (delta: number) => {
+      this.#executionCounts.set(id, (this.#executionCounts.get(id) ?? 0) + delta);
       this.onChange();
     };
-    changeRunCount(1);
-    return () => changeRunCount(-1);
+    addToExecutionCount(1);
+    return () => addToExecutionCount(-1);
   }
 
   /**
-   * Records the result of a run. A command that has had its expected outcome once stays done.
-   * @param isInTerminal whether a terminal shows the output, so that the walkthrough pane only repeats the output after
-   *   a failure
+   * Records the result of an execution. A command that has had its expected outcome once stays done.
+   * @param isInTerminal whether a terminal already shows the output. The walkthrough pane then only shows it after a
+   *   failure
    */
   end(command: CommandBlock, result: WalkthroughCommandResult, isInTerminal: boolean): void {
     const isExpected = hasExpectedOutcome(command, result);
     const isDone = isExpected || this.isDone(command);
     const showsOutput = !isInTerminal || !isDone;
     let note: string;
-    if (isExpected) note = expectedNote(command, result);
-    else if (isDone) note = failedRepeatNote(command);
-    else note = failureNote(command, result);
+    if (isExpected) note = describeExpectedFailure(command, result);
+    else if (isDone) note = describeFailedRepeat(command);
+    else note = describeUnexpectedOutcome(command, result);
     this.#states.set(command.id, {
       state: isDone ? 'done' : 'failed',
       note,
-      output: showsOutput ? result.output.split('\n').slice(-shownLines).join('\n') : '',
+      output: showsOutput ? result.output.split('\n').slice(-maxShownOutputLines).join('\n') : '',
     });
     this.onChange();
   }
@@ -65,19 +65,26 @@ export class CommandStates {
   }
 }
 
-/** Returns the note for a run with the expected outcome. Only a command that is meant to fail (`fails`) gets one. */
-function expectedNote({ fails, text }: CommandBlock, { exitCode, output }: WalkthroughCommandResult): string {
-  if (!fails || exitCode === null) return '';
-  const how = exitCode === timeoutExitCode && /\btimeout /.test(text) ? 'It timed out' : 'It failed';
-  return `${how}, with exit code ${exitCode}${output === '' ? ' and without a message' : ''}.`;
+/** Describes an expected failure. Returns an empty string if the command is not meant to fail, or has no exit code. */
+function describeExpectedFailure(
+  { fails: isMeantToFail, text }: CommandBlock,
+  { exitCode, output }: WalkthroughCommandResult,
+): string {
+  if (!isMeantToFail || exitCode === null) return '';
+  const outcome = exitCode === timeoutExitCode && /\btimeout /.test(text) ? 'It timed out' : 'It failed';
+  return `${outcome}, with exit code ${exitCode}${output === '' ? ' and without a message' : ''}.`;
 }
 
-const failureNote = ({ fails }: CommandBlock, { succeeded, why }: WalkthroughCommandResult): string =>
-  fails && succeeded ? 'It was meant to fail, but it succeeded.' : why;
+const describeUnexpectedOutcome = (
+  { fails: isMeantToFail }: CommandBlock,
+  { succeeded, why }: WalkthroughCommandResult,
+): string => (isMeantToFail && succeeded ? 'It was meant to fail, but it succeeded.' : why);
 
-/** Returns the note for a run with an unexpected outcome, of a command that an earlier run has already completed. */
-function failedRepeatNote({ fails, save }: CommandBlock): string {
-  const earlierRunNote =
-    save === null ? 'The earlier one still counts.' : `\`$${save}\` keeps its value from the earlier one.`;
-  return `The last run ${fails ? 'went differently' : 'failed'}. ${earlierRunNote}`;
+/** Describes an unexpected outcome of a command that an earlier execution has already completed. */
+function describeFailedRepeat({ fails: isMeantToFail, save: outputVariable }: CommandBlock): string {
+  const earlierExecutionNote =
+    outputVariable === null
+      ? 'The earlier one still counts.'
+      : `\`$${outputVariable}\` keeps its value from the earlier one.`;
+  return `The last run ${isMeantToFail ? 'went differently' : 'failed'}. ${earlierExecutionNote}`;
 }

@@ -1,6 +1,6 @@
 /**
- * The statements with which Quorate reads the global database of a cluster. They are sent in one request. The tables
- * are the same in LXD 5.0 and Incus 6.
+ * The statements with which Quorate reads the global (dqlite) database of an LXD or Incus cluster. They are sent in one
+ * request. The tables are the same in LXD 5.0 and Incus 6.
  */
 const statements = {
   nodes: 'SELECT name, address, state, schema, api_extensions FROM nodes',
@@ -16,9 +16,10 @@ const statements = {
   volumes:
     'SELECT storage_pools.name AS pool, storage_volumes.name, storage_volumes.content_type, projects.name AS project, nodes.name AS node FROM storage_volumes JOIN storage_pools ON storage_pools.id = storage_volumes.storage_pool_id JOIN projects ON projects.id = storage_volumes.project_id LEFT JOIN nodes ON nodes.id = storage_volumes.node_id WHERE storage_volumes.type = 2',
   config: "SELECT key, value FROM config WHERE key LIKE 'cluster.%'",
-  // Certificate type 2 is that of a member, and warning status 3 is resolved. Warnings are selected by their text,
-  // because their type codes differ between versions.
+  // Certificate type 2 is the certificate of a member.
   certificates: 'SELECT fingerprint FROM certificates WHERE type = 2',
+  // The warnings about clock skew (`leaderTime:`) and failed heartbeats, unless they are resolved (status 3). They are
+  // selected by their text, because their type codes differ between versions.
   warnings:
     "SELECT reporter.address AS reporter, subject.address AS subject, last_message AS message FROM warnings JOIN nodes AS reporter ON reporter.id = warnings.node_id LEFT JOIN nodes AS subject ON subject.id = warnings.entity_id WHERE warnings.status != 3 AND (last_message LIKE 'leaderTime:%' OR last_message LIKE '%heartbeat request%') ORDER BY last_seen_date DESC",
 } as const;

@@ -24,12 +24,12 @@ export class OvsdbContents {
     return [...this.#tables].filter(([, rows]) => rows.size > 0).map(([name]) => name);
   }
 
-  /** Removes the rows of a table that match, by default all. @returns how many rows were removed */
+  /** Removes the matching rows of a table, by default all of them. @returns how many rows were removed */
   remove(table: string, matches: (row: OvsdbRow) => boolean = () => true): number {
     const rows = this.rows(table);
-    const before = rows.size;
+    const countBefore = rows.size;
     for (const [uuid, row] of rows) if (matches(row)) rows.delete(uuid);
-    return before - rows.size;
+    return countBefore - rows.size;
   }
 
   /** Replaces each row of a table with the result of `change`. */
@@ -43,34 +43,37 @@ export class OvsdbContents {
    * @returns the names of the dropped tables and columns that had values, e.g. `QoS` or `ACL.tier`
    */
   convert(schema: OvsdbSchema): readonly string[] {
-    const dropped = new Set<string>();
+    const droppedWithValues = new Set<string>();
     for (const table of this.tables) {
       const columns = schema.tables[table]?.columns;
       if (columns === undefined) {
-        dropped.add(table);
+        droppedWithValues.add(table);
         this.remove(table);
         continue;
       }
       this.edit(table, (row) => {
         const droppedColumns = Object.keys(row).filter((column) => !Object.hasOwn(columns, column));
-        for (const column of droppedColumns) if (!isDefault(row[column])) dropped.add(`${table}.${column}`);
+        for (const column of droppedColumns)
+          if (!isDefaultValue(row[column])) droppedWithValues.add(`${table}.${column}`);
         return omitColumns(row, droppedColumns);
       });
     }
     this.schema = schema;
-    return [...dropped];
+    return [...droppedWithValues];
   }
 
   /** Removes the references to rows that are gone. */
   dropDanglingReferences(): void {
-    for (const [name, table] of Object.entries(this.schema.tables)) {
-      for (const [column, referencedTable] of listReferenceColumns(table)) {
+    for (const [table, tableSchema] of Object.entries(this.schema.tables)) {
+      for (const [column, referencedTable] of listReferenceColumns(tableSchema)) {
         // A reference is `['uuid', UUID]`.
-        const exists = (reference: Json) =>
+        const isTargetPresent = (reference: Json) =>
           Array.isArray(reference) && this.rows(referencedTable).has(String(reference[1]));
-        this.edit(name, (row) => {
-          const referenceList = readSetColumn(row[column]);
-          return referenceList.every(exists) ? row : { ...row, [column]: ['set', referenceList.filter(exists)] };
+        this.edit(table, (row) => {
+          const references = readSetColumn(row[column]);
+          return references.every(isTargetPresent)
+            ? row
+            : { ...row, [column]: ['set', references.filter(isTargetPresent)] };
         });
       }
     }
@@ -87,10 +90,10 @@ export class OvsdbContents {
 }
 
 /**
- * Whether a value is its column's default: an empty set or map (`['set', []]`), an empty string, 0 or false. A backup
- * also lists the columns that were never set.
+ * Whether a value is its column's default: an empty set or map (`['set', []]`), an empty string, 0 or false. In the
+ * output of `ovsdb-client backup`, columns that were never set have these values.
  */
-const isDefault = (value: Json | undefined): boolean =>
+const isDefaultValue = (value: Json | undefined): boolean =>
   Array.isArray(value)
     ? Array.isArray(value[1]) && value[1].length === 0
     : value === '' || value === 0 || value === false;

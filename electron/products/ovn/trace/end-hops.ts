@@ -4,62 +4,57 @@ import { emptyHopFields, type HopDraft } from './draft.ts';
 import type { PortsByName } from './endpoints.ts';
 import type { TraceProbe } from './probe.ts';
 
-/**
- * Builds the first hop of a traced packet: the port or router that sends it. The hop is a draft, whose `stops` says
- * whether the packet ends there (true, false or `maybe`).
- * @param probe the packet; `isAnswer` is set if it is a reply
- * @param onlyRules whether to judge by the rules alone, and ignore whether ports are up
- */
-export function buildSenderHop(ports: PortsByName, probe: TraceProbe, onlyRules: boolean): HopDraft {
+/** Builds the first hop of a traced packet: the port or router that sends it. */
+export function buildSenderHop(ports: PortsByName, packet: TraceProbe, checksRulesOnly: boolean): HopDraft {
   const {
-    from: { port },
+    from: { port: senderPort },
     protocol,
     source,
     destination,
-  } = probe;
-  const address = isIpv6(destination) ? `[${destination}]:${probe.port}` : `${destination}:${probe.port}`;
+  } = packet;
+  const destinationWithPort = isIpv6(destination) ? `[${destination}]:${packet.port}` : `${destination}:${packet.port}`;
   const textByProtocol = {
     icmp: `Pings ${destination}`,
-    tcp: `Opens a connection to ${address}`,
-    udp: `Sends UDP to ${address}`,
+    tcp: `Opens a connection to ${destinationWithPort}`,
+    udp: `Sends UDP to ${destinationWithPort}`,
   };
-  const text = probe.isAnswer ? `Answers to ${destination}` : textByProtocol[protocol];
+  const text = packet.isAnswer ? `Answers to ${destination}` : textByProtocol[protocol];
   // If the sending switch port is connected to a router, the packet is that router's own.
-  const router = ports.get(port.peer ?? '');
-  if (router !== undefined)
+  const peerRouterPort = ports.get(senderPort.peer ?? '');
+  if (peerRouterPort !== undefined)
     return {
       ...emptyHopFields,
-      kind: router.kind,
-      id: router.owner.id,
-      name: getRowTitle(router.owner),
+      kind: peerRouterPort.kind,
+      id: peerRouterPort.owner.id,
+      name: getRowTitle(peerRouterPort.owner),
       text,
       stops: false,
     };
-  // The source address is only mentioned if it is not the port's own.
+  // The source address is mentioned if the packet comes from outside OVN, or if it is not the port's own.
   let sourceSuffix = '';
-  if (port.type === 'localnet') sourceSuffix = ` from ${source}, outside`;
-  else if (!port.ips.includes(source)) sourceSuffix = ` from ${source}`;
-  return buildPortHop(port, `${text}${sourceSuffix}`, onlyRules);
+  if (senderPort.type === 'localnet') sourceSuffix = ` from ${source}, outside`;
+  else if (!senderPort.ips.includes(source)) sourceSuffix = ` from ${source}`;
+  return buildPortHop(senderPort, `${text}${sourceSuffix}`, checksRulesOnly);
 }
 
 /** Builds the last hop of a traced packet, as if it got that far: the port that receives it. */
-export function buildReceiverHop(port: SwitchPort, { isAnswer }: TraceProbe, onlyRules: boolean): HopDraft {
+export function buildReceiverHop(port: SwitchPort, { isAnswer }: TraceProbe, checksRulesOnly: boolean): HopDraft {
   const physicalNetwork = port.options['network_name'] ?? '';
   const text =
     port.type === 'localnet'
       ? `Leaves OVN to the network ${physicalNetwork}`
       : `Receives the ${isAnswer ? 'answer' : 'packet'}`;
-  return buildPortHop(port, text, onlyRules);
+  return buildPortHop(port, text, checksRulesOnly);
 }
 
 /**
  * Builds the hop of a switch port. If the port does not work, the hop stops the packet, and the reason replaces `text`.
  */
-function buildPortHop(port: SwitchPort, text: string, onlyRules: boolean): HopDraft {
+function buildPortHop(port: SwitchPort, text: string, checksRulesOnly: boolean): HopDraft {
   const { id, state, boundTo } = port;
   const name = getRowTitle(port);
   // A `localport` exists on every chassis, and is never bound to one, so it has no state.
-  if (port.type === 'localport' && state === null && !onlyRules) {
+  if (port.type === 'localport' && state === null && !checksRulesOnly) {
     const unknownText = `${name} is a local port. OVN does not say which nodes have an interface for it`;
     return { ...emptyHopFields, kind: 'port', id, name, text: unknownText, stops: 'maybe' };
   }
@@ -70,8 +65,8 @@ function buildPortHop(port: SwitchPort, text: string, onlyRules: boolean): HopDr
     'node-down': `${name} is on ${boundTo?.node}, which does not run`,
     unknown: `It is unknown whether ${name} is up, because the Southbound does not respond`,
   };
-  // Disabling a port is part of the rules, whereas the other states are not.
-  const isStateIgnored = onlyRules && state !== 'disabled';
+  // A port is disabled by the configured rules. The other states arise at run time.
+  const isStateIgnored = checksRulesOnly && state !== 'disabled';
   const fault = state === null || state === 'up' || isStateIgnored ? null : faultByState[state];
   let stops: HopDraft['stops'] = false;
   if (fault !== null) stops = state === 'unknown' ? 'maybe' : true;

@@ -15,21 +15,22 @@ import { parsePlacementScores, type PlacementScores } from './scores.ts';
 export type ClusterDaemon = 'corosync' | 'pacemaker';
 
 /**
- * One node's view of its Pacemaker cluster. A part is null if its program does not run or its output could not be read.
+ * One node's view of its Pacemaker cluster. A tool's output is null if its daemon does not run, or if it could not be
+ * parsed.
  */
 export interface NodeClusterView {
   /** All IPv4 addresses on the node's interfaces. */
   readonly addresses: readonly string[];
   /** The nodes in its `corosync.conf`, which exists even while Corosync is stopped. Empty if there is no such file. */
   readonly configuredNodes: readonly ConfiguredNode[];
-  /** Services that were never started on the node. The last one that a deploy starts is `ovn-controller`. */
+  /** The services that were never started on the node. A deploy starts `ovn-controller` last. */
   readonly unstartedServices: readonly string[];
   readonly corosync: QuorumtoolStatus | null;
   readonly links: CfgtoolStatus | null;
   readonly pacemaker: CrmMon | null;
   /**
-   * The daemons that do not run, according to the node. A daemon that is neither here nor in `unresponsiveDaemons` has
-   * responded, or it is unknown whether it runs.
+   * The daemons that are known not to run. A daemon that gave no response for an unknown reason is in neither this list
+   * nor `unresponsiveDaemons`.
    */
   readonly stoppedDaemons: readonly ClusterDaemon[];
   /** Daemons that run but did not respond, because they are starting or hang, or because the machine is busy. */
@@ -45,19 +46,19 @@ export interface PlacementInputs {
 }
 
 /**
- * Parses the response of `cluster-state`, a service in the node image that runs the cluster's tools, to the request
- * `state`.
+ * Parses the report that `cluster-state` sends for the request `state`. `cluster-state` is a service in the node image.
+ * It runs the cluster's tools, and its report has one part for each tool.
  */
 export function parseNodeClusterView(report: string): NodeClusterView {
   const parts = splitClusterStateReport(report);
-  // The tool's exit code is not checked, because it only says whether there is a quorum.
-  const quorumtool = parts.get('corosync-quorumtool')?.text ?? '';
-  const corosync = quorumtool.startsWith('Quorum information') ? parseQuorumtool(quorumtool) : null;
+  // Read the text even if the tool failed, because its exit code only says whether there is a quorum.
+  const quorumtoolOutput = parts.get('corosync-quorumtool')?.text ?? '';
+  const corosync = quorumtoolOutput.startsWith('Quorum information') ? parseQuorumtool(quorumtoolOutput) : null;
   const pacemaker = parsePart(parts, 'crm_mon', parseCrmMon);
   return {
-    addresses: readAddresses(getReportPartText(parts, 'addresses') ?? ''),
+    addresses: parseAddresses(getReportPartText(parts, 'addresses') ?? ''),
     configuredNodes: parseCorosyncNodes(getReportPartText(parts, 'corosync-conf') ?? ''),
-    unstartedServices: readUnstarted(getReportPartText(parts, 'down') ?? ''),
+    unstartedServices: parseUnstartedServices(getReportPartText(parts, 'down') ?? ''),
     corosync,
     links: parsePart(parts, 'corosync-cfgtool', parseCfgtool),
     pacemaker,
@@ -70,12 +71,12 @@ export function parseNodeClusterView(report: string): NodeClusterView {
 const timeoutExitCodes: readonly (number | undefined)[] = [124, 137];
 
 /**
- * Determines which daemons do not run (`stoppedDaemons`), and which run but do not respond (`unresponsiveDaemons`). For
- * a daemon without a response, the exit code of its tool decides.
- * - No exit code: the daemon is stopped, because `cluster-state` only queries daemons that run.
+ * Determines which daemons are stopped, and which run but do not respond. For a daemon without a response, the exit
+ * code of the tool that queries it decides.
+ * - No exit code: the daemon is stopped, because `cluster-state` skips the tool of a stopped daemon.
  * - A timeout: the daemon is unresponsive.
- * - Another failure proves little, because older node images also query stopped daemons. Only Pacemaker then counts as
- *   unresponsive, and only if Corosync, which starts first, has responded.
+ * - Another failure is ambiguous, because older node images run the tool even if the daemon is stopped. The daemon then
+ *   counts as neither, except that Pacemaker counts as unresponsive if Corosync, which starts before it, has responded.
  */
 function classifyDaemons(
   parts: ReadonlyMap<string, ReportPart>,
@@ -87,17 +88,17 @@ function classifyDaemons(
     ...(hasCorosyncResponded ? [] : (['corosync'] as const)),
     ...(hasPacemakerResponded ? [] : (['pacemaker'] as const)),
   ];
+  const hasTimedOut = (daemon: ClusterDaemon) => timeoutExitCodes.includes(exitCodes[daemon]);
+  const isPacemakerPresumedRunning = hasCorosyncResponded && exitCodes.pacemaker !== undefined;
   return {
     stoppedDaemons: daemonsWithoutResponse.filter((daemon) => exitCodes[daemon] === undefined),
     unresponsiveDaemons: daemonsWithoutResponse.filter(
-      (daemon) =>
-        timeoutExitCodes.includes(exitCodes[daemon]) ||
-        (daemon === 'pacemaker' && hasCorosyncResponded && exitCodes.pacemaker !== undefined),
+      (daemon) => hasTimedOut(daemon) || (daemon === 'pacemaker' && isPacemakerPresumedRunning),
     ),
   };
 }
 
-/** Parses the response of `cluster-state` to the request `why`. */
+/** Parses the report that `cluster-state` sends for the request `why`. */
 export function parsePlacementInputs(report: string): PlacementInputs {
   const parts = splitClusterStateReport(report);
   return {
@@ -110,24 +111,24 @@ export function parsePlacementInputs(report: string): PlacementInputs {
  * Parses the output of `ip -4 -o address show` of iproute2: one line for each address, e.g.
  * `2: eth0 inet 172.28.31.11/24 brd …`.
  */
-function readAddresses(text: string): readonly string[] {
+function parseAddresses(text: string): readonly string[] {
   return [...text.matchAll(/ inet ([0-9.]+)/g)].map(([, address = '']) => address);
 }
 
 /**
- * Returns the services that have a file that keeps runit from starting them, e.g. `/etc/service/ovn-controller/down`.
- * OVN's services remove theirs on their first start.
+ * Parses a list of `down` files, such as `/etc/service/ovn-controller/down`, into the names of their services. Such a
+ * file keeps runit from starting a service. OVN's services remove theirs on their first start.
  */
-function readUnstarted(text: string): readonly string[] {
+function parseUnstartedServices(text: string): readonly string[] {
   return [...text.matchAll(/^\/etc\/service\/([^/]+)\/down$/gm)].map(([, service = '']) => service);
 }
 
-/** Parses the output of a tool. Returns null if the tool failed or printed something else. */
-function parsePart<T>(parts: ReadonlyMap<string, ReportPart>, name: string, read: (text: string) => T): T | null {
+/** Parses the output of a tool. Returns null if the part is missing, the tool failed, or its output is unreadable. */
+function parsePart<T>(parts: ReadonlyMap<string, ReportPart>, name: string, parse: (text: string) => T): T | null {
   const text = getReportPartText(parts, name);
   if (text === null) return null;
   try {
-    return read(text);
+    return parse(text);
   } catch (error) {
     if (error instanceof LabError && error.code === 'source/unreadable') return null;
     throw error;
@@ -137,7 +138,7 @@ function parsePart<T>(parts: ReadonlyMap<string, ReportPart>, name: string, read
 /** The output of one tool in the report of a node. */
 interface ReportPart {
   readonly text: string;
-  /** The exit code of the tool; 124 if it timed out (timeout(1)). */
+  /** 124 or 137 if the tool timed out. */
   readonly code: number;
 }
 

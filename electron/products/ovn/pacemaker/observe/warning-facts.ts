@@ -23,8 +23,9 @@ export interface PacemakerWarningFacts {
   readonly findLogLine: (failure: FailedResourceAction) => Quote | null;
   /** The resources that hold the virtual IP address which clients use. */
   readonly addresses: readonly EntityView[];
+  /** All Pacemaker resources, as Quorate displays them. */
   readonly entities: readonly EntityView[];
-  /** The roles that the database servers report themselves. */
+  /** The role that each database server reports for itself. */
   readonly roles: readonly SelfReportedRole[];
   /** The Pacemaker resource that manages the databases. */
   readonly resource: string;
