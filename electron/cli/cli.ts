@@ -22,9 +22,12 @@ export interface CliContext {
   readonly directClient: Pick<BackendClient, 'call' | 'subscribe'>;
   /** Direct access to the engine, for the commands that stream a process's bytes: `exec` and `shell`. */
   readonly engine: LabListing & NodeAccess & Pick<Engines, 'getForLab'>;
-  /** Starts a packet capture without going through `client`, because the reader of `quorate capture` can be slow. */
+  /**
+   * Starts a packet capture. It bypasses `client`, because the program that reads the output of `quorate capture` can
+   * be slow.
+   */
   readonly openCapture: OpenCapture;
-  /** Opens the trials of `quorate recipe test`. If that command is killed, `quorate finish` removes their labs. */
+  /** Opens the trials of `quorate recipe test`. */
   readonly openTrials: OpenTrials;
   /** The backend's recipe catalogue, for parsing the user's files. */
   readonly recipes: Catalogue;
@@ -52,16 +55,18 @@ export interface EngineCliContext extends Pick<CliContext, 'stdin' | 'stdout' | 
 }
 
 /**
- * Prints a command's result to stdout: with `--json` as one JSON document that has only the public keys of `output`,
- * otherwise as the text that `lines` returns.
+ * Prints a command's result to stdout. With `--json`, it prints one JSON document with only the public keys of the
+ * output `outputName`. Otherwise it prints the lines from `formatLines`.
  */
 export function printResult<Name extends OutputName>(
   cli: CliContext,
-  output: Name,
+  outputName: Name,
   result: OutputSource<Name>,
-  lines: () => readonly string[],
+  formatLines: () => readonly string[],
 ): void {
-  cli.write((cli.json ? [formatJsonOutput(output, result, 2)] : lines()).map((line) => `${line}\n`).join(''));
+  const jsonIndent = 2;
+  const outputLines = cli.json ? [formatJsonOutput(outputName, result, jsonIndent)] : formatLines();
+  cli.write(outputLines.map((line) => `${line}\n`).join(''));
 }
 
 /** Prints a message that is not part of the result to stderr. */
@@ -83,11 +88,12 @@ export async function requireEngine(cli: CliContext): Promise<void> {
  */
 export function assertEngineReady(health: EngineHealth): void {
   if (health.state === 'ready') return;
+  const { tried: connectionAttempts } = health;
   const error: WireError = {
     code: health.state === 'denied' ? 'engine/denied' : 'engine/unreachable',
     message: health.message,
     ...(health.fix === '' ? {} : { fix: health.fix }),
-    ...(health.tried.length === 0 ? {} : { detail: health.tried.join('\n') }),
+    ...(connectionAttempts.length === 0 ? {} : { detail: connectionAttempts.join('\n') }),
   };
   throw fromWireError(error);
 }
@@ -133,10 +139,7 @@ export async function requireConsent(
   if (options.yes !== true && !(await askYesOrNo(cli, question))) throw new LabError('cancelled', refusalMessage);
 }
 
-/**
- * Whether there is an interactive terminal in which the user can answer {@link askYesOrNo}. If stdin is not a terminal,
- * a Windows console can still show the prompt.
- */
+/** Whether the user can answer {@link askYesOrNo}, in a terminal or in a Windows console. */
 export const canPrompt = ({ stdin, stderr }: CliContext): boolean =>
   stdin.isTTY ? stderr.isTTY : isInWindowsConsole();
 

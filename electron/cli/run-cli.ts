@@ -21,31 +21,31 @@ export async function runCli(argv: readonly string[], outputClosed: AbortSignal)
   for (const stream of [process.stdout, process.stderr]) escapeControlCharactersOnWrite(stream);
   const signal = AbortSignal.any([createInterruptSignal(), outputClosed]);
   let exitCode = 0;
-  let isJson = false;
-  let hasPrinted = false;
+  let isJsonOutput = false;
+  let hasWrittenOutput = false;
   const write = (text: string) => {
-    hasPrinted = true;
+    hasWrittenOutput = true;
     process.stdout.write(text);
   };
-  // `createProgram` declares the commands for the Commander library. Each command runs through one of these callbacks.
+  // Declares the commands for the Commander library. Each command runs through one of these callbacks.
   const program = createProgram(
     {
-      // Runs a command (`verb`) with the whole backend. The optional `before` runs first, with only the engine.
-      withWorkbench: async (json, verb, before) => {
-        isJson = json;
+      // Runs a command with the whole backend. `prepareWithEngine` runs first, while only the engine is available.
+      withWorkbench: async (wantsJson, runCommand, prepareWithEngine) => {
+        isJsonOutput = wantsJson;
         // Imported lazily, so that `--help`, `--version` and usage errors do not wait for it to load.
         const { withEngine } = await import('./process/with-engine.ts');
-        exitCode = await withEngine(signal, async (cli, targets) => {
-          await before?.(cli);
+        exitCode = await withEngine(signal, async (cli, engineTargets) => {
+          await prepareWithEngine?.(cli);
           const { runWithWorkbench } = await import('./process/in-workbench.ts');
-          return (await runWithWorkbench({ json, write, signal }, verb, targets)) ?? 0;
+          return (await runWithWorkbench({ json: wantsJson, write, signal }, runCommand, engineTargets)) ?? 0;
         });
       },
       // Runs a command that needs only the engine.
-      withEngine: async (verb, json = false) => {
-        isJson = json;
+      withEngine: async (runCommand, wantsJson = false) => {
+        isJsonOutput = wantsJson;
         const { withEngine } = await import('./process/with-engine.ts');
-        exitCode = await withEngine(signal, verb);
+        exitCode = await withEngine(signal, runCommand);
       },
       print: write,
       serve: async (port) => {
@@ -63,7 +63,7 @@ export async function runCli(argv: readonly string[], outputClosed: AbortSignal)
     if (thrown instanceof CommanderError) return thrown.exitCode === 0 ? 0 : 2;
     const error = toWireError(thrown);
     // With `--json`, the error is also the output, unless the command has already printed a result.
-    if (isJson && !hasPrinted) write(`${formatJsonOutput('error', { error })}\n`);
+    if (isJsonOutput && !hasWrittenOutput) write(`${formatJsonOutput('error', { error })}\n`);
     process.stderr.write(`${withOptionNames(formatErrorLines(error).join('\n'), argv)}\n`);
     return getExitCodeForError(error.code);
   }

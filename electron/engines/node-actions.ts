@@ -88,28 +88,30 @@ export async function actOnFound(deps: NodeActionDependencies, node: FoundNode, 
 }
 
 /**
- * Resumes a paused node, unless a snapshot is being taken, possibly by another backend. Taking a snapshot pauses the
- * nodes so that all are saved at the same moment, and they stay paused if that backend is killed.
+ * Resumes a paused node, unless a snapshot is being taken, possibly by another process. A snapshot pauses all nodes so
+ * that they are saved at the same moment.
  */
 async function resume(engine: NodeActionDependencies['engine'], { id, lab, node }: FoundNode): Promise<void> {
-  const snapshotInProgress = (await engine.snapshots.list(lab)).find(({ underWay }) => underWay === 'take');
+  const snapshotInProgress = (await engine.snapshots.list(lab)).find(
+    ({ underWay: operationInProgress }) => operationInProgress === 'take',
+  );
   if (snapshotInProgress === undefined) return engine.nodes.unpause(id);
   throw new LabError('lab/busy', `${node} is paused because the snapshot ${snapshotInProgress.name} is being taken.`, {
     fix: `Wait until this has ended. If Quorate was killed meanwhile: \`quorate finish ${lab}\``,
   });
 }
 
-/** Reattaches a node to each network in its address label that it is not attached to, with its original address. */
+/** Reconnects a node to the networks from which it was disconnected, with the original addresses from its label. */
 async function reconnect(deps: NodeActionDependencies, node: FoundNode): Promise<void> {
-  const missing = Object.entries(parseAddresses(node)).filter(
+  const disconnectedNetworks = Object.entries(parseAddresses(node)).filter(
     ([network]) => !node.attached.some((attached) => attached.network === network),
   );
-  for (const [network, address] of missing) await deps.engine.nodes.connect(node.id, network, address);
+  for (const [network, address] of disconnectedNetworks) await deps.engine.nodes.connect(node.id, network, address);
 }
 
 /**
- * Parses a node's addresses by network, e.g. `{"a-mgmt":"172.28.0.11"}`. Ignores values in an unknown format, which
- * another version of Quorate may have written.
+ * Parses the label with a node's addresses by network, e.g. `{"a-mgmt":"172.28.0.11"}`. Ignores values in an unknown
+ * format, which another version of Quorate may have written.
  */
 function parseAddresses(node: FoundNode): Record<string, string> {
   const parsed: unknown = JSON.parse(node.labels[labelKeys.addresses] ?? '{}');
@@ -119,9 +121,9 @@ function parseAddresses(node: FoundNode): Record<string, string> {
   );
 }
 
-function createStateError(node: FoundNode, state: string, remedy: 'start' | 'resume'): LabError {
-  return new LabError('input/invalid', `${node.node} ${state}.`, {
+function createStateError(node: FoundNode, statePhrase: string, requiredAction: 'start' | 'resume'): LabError {
+  return new LabError('input/invalid', `${node.node} ${statePhrase}.`, {
     field: 'action',
-    fix: `First: ${quoteRemedy(node.lab, { do: remedy, nodes: [node.node] })}`,
+    fix: `First: ${quoteRemedy(node.lab, { do: requiredAction, nodes: [node.node] })}`,
   });
 }

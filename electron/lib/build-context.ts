@@ -23,10 +23,10 @@ export interface BuildContext {
 const parentLine = /^(ARG[ \t]+PARENT|FROM)(?:[ \t=]+quorate\/([a-z0-9-]+)(?::(\S+))?)?[ \t]*$/im;
 
 /**
- * `# with ../lxd/common` in a Dockerfile adds that folder of another image, or of a shipped recipe, to the context, as
- * `common/`.
+ * Matches an include line of a Dockerfile. `# with ../lxd/common` adds the folder `common` of the image `lxd` to the
+ * context. The folder can also belong to a shipped recipe.
  */
-const withLine = /^# with \.\.\/((?:\.\.\/recipes\/)?[a-z0-9-]+)\/([a-z0-9-]+)$/gm;
+const includeLine = /^# with \.\.\/((?:\.\.\/recipes\/)?[a-z0-9-]+)\/([a-z0-9-]+)$/gm;
 
 /**
  * Reads a build context, without `src/` (it is bundled into `dist/`), README.md and hidden files. Files that
@@ -34,16 +34,16 @@ const withLine = /^# with \.\.\/((?:\.\.\/recipes\/)?[a-z0-9-]+)\/([a-z0-9-]+)$/
  * @throws LabError 'input/unknown' if there is no such folder or no Dockerfile in it
  */
 export async function readBuildContext(folder: string, name: string): Promise<BuildContext> {
-  const files = await readFiles(folder, '').catch((cause: unknown) => {
+  const files = await readFiles(folder).catch((cause: unknown) => {
     throw new LabError('input/unknown', `There is no image "${name}".`, { cause });
   });
   const dockerfile = files.find(({ path }) => path === 'Dockerfile');
   if (dockerfile === undefined) throw new LabError('input/unknown', `The image "${name}" has no Dockerfile.`);
   const text = Buffer.from(dockerfile.content).toString();
-  const [, , parent = 'base', suite = 'trixie'] = parentLine.exec(text) ?? [];
-  const borrowedFiles = await Promise.all(
-    [...text.matchAll(withLine)].map(([line, image = '', path = '']) =>
-      readFiles(join(folder, '..', image), path).catch((cause: unknown) => {
+  const [, , parent = 'base', debianRelease = 'trixie'] = parentLine.exec(text) ?? [];
+  const includedFiles = await Promise.all(
+    [...text.matchAll(includeLine)].map(([line, otherImage = '', subfolder = '']) =>
+      readFiles(join(folder, '..', otherImage), subfolder).catch((cause: unknown) => {
         throw new LabError(
           'input/unknown',
           `The Dockerfile of "${name}" has the line "${line}", but there is no such folder.`,
@@ -53,8 +53,8 @@ export async function readBuildContext(folder: string, name: string): Promise<Bu
     ),
   );
   return {
-    files: sortByPath([...files, ...borrowedFiles.flat()]),
-    parent: parent === 'base' ? `base:${suite}` : parent,
+    files: sortByPath([...files, ...includedFiles.flat()]),
+    parent: parent === 'base' ? `base:${debianRelease}` : parent,
   };
 }
 
@@ -81,17 +81,15 @@ export function packBuildContext(context: BuildContext, parentTag: string): Prom
   );
 }
 
-/**
- * Reads the files below `root/folder` recursively, with paths relative to `root`. An empty `folder` means `root`
- * itself.
- */
-async function readFiles(root: string, folder: string): Promise<readonly TarFile[]> {
-  const entries = await readdir(join(root, folder), { withFileTypes: true });
+/** Reads the files below `root/subfolder` recursively, with paths relative to `root`. */
+async function readFiles(root: string, subfolder = ''): Promise<readonly TarFile[]> {
+  const isRoot = subfolder === '';
+  const entries = await readdir(join(root, subfolder), { withFileTypes: true });
   const visible = entries.filter((entry) => !entry.name.startsWith('.'));
-  const included = folder === '' ? visible.filter(({ name }) => name !== 'src' && name !== 'README.md') : visible;
+  const contextEntries = isRoot ? visible.filter(({ name }) => name !== 'src' && name !== 'README.md') : visible;
   const files = await Promise.all(
-    included.map(async (entry): Promise<readonly TarFile[]> => {
-      const path = folder === '' ? entry.name : `${folder}/${entry.name}`;
+    contextEntries.map(async (entry): Promise<readonly TarFile[]> => {
+      const path = isRoot ? entry.name : `${subfolder}/${entry.name}`;
       if (entry.isDirectory()) return readFiles(root, path);
       if (!entry.isFile()) return [];
       const content = await readFile(join(root, path));

@@ -28,33 +28,32 @@
    */
   interface Props {
     recipe: RecipeCard;
-    /** The request of a lab file, a link or another lab, which fills in the form. */
+    /** The values with which the form starts. They come from a lab file, a URL or another lab. */
     asked?: Partial<LabRequest>;
     /** A text under the title, e.g. from which file the form was filled in. */
     lead?: string;
     onClose: () => void;
   }
-  let { recipe, asked = {}, lead, onClose }: Props = $props();
+  let { recipe, asked: initialRequest = {}, lead, onClose }: Props = $props();
   const shell = getShell();
   const tasks = new LabTasks(shell);
 
-  let form = $state(untrack(() => createDeployForm(asked, recipe.parameters, recipe.defaultNodes)));
+  let form = $state(untrack(() => createDeployForm(initialRequest, recipe.parameters, recipe.defaultNodes)));
   let validRequest = $state.raw<LabRequest | null>(null);
-  let error = $state.raw<WireError | null>(null);
-  /** Why the deploy was refused although the input is valid. The user can try again. */
-  let refusal = $state.raw<WireError | null>(null);
+  let validationError = $state.raw<WireError | null>(null);
+  let deployError = $state.raw<WireError | null>(null);
   let formElement = $state<HTMLElement | null>(null);
   let isDeploying = $state(false);
   let nameField = $state<HTMLInputElement | null>(null);
 
   /** The actions of a lab file that run after the deploy. The form shows them, but they cannot be edited. */
-  const followUps = $derived(asked.then ?? []);
+  const followUps = $derived(initialRequest.then ?? []);
   const input = $derived({
     ...toDeployRequestInput(recipe.kind, form, recipe.parameters),
     ...(recipe.version === undefined ? {} : { recipeVersion: recipe.version.hash }),
     ...(followUps.length === 0 ? {} : { then: followUps.map((followUp) => ({ ...followUp })) }),
   });
-  const errors = $derived(groupDeployFormErrors(error ?? refusal, recipe.parameters));
+  const errors = $derived(groupDeployFormErrors(validationError ?? deployError, recipe.parameters));
   const getFieldError = (field: string) => ({
     error: errors.byField.get(field)?.message,
     fix: errors.byField.get(field)?.fix,
@@ -88,25 +87,29 @@
    * that they can be read and edited.
    */
   const longTextParameters = untrack(() =>
-    recipe.parameters.filter((one) => one.type === 'text' && one.lines && (asked.settings?.[one.key] ?? '') !== ''),
+    recipe.parameters.filter((parameter) => {
+      const isMultiLine = parameter.type === 'text' && parameter.lines;
+      return isMultiLine && (initialRequest.settings?.[parameter.key] ?? '') !== '';
+    }),
   );
   const otherParameters = $derived(recipe.parameters.filter((one) => !longTextParameters.includes(one)));
   const commonParameters = $derived(otherParameters.filter(({ rare }) => rare !== true));
   const rareParameters = $derived(otherParameters.filter(({ rare }) => rare === true));
   /**
-   * The privileges that the recipe can need on the chosen engine target (`form.on`). Local virtual machines get no
-   * privileges on the host. Neither do the nodes of an Incus cluster, the target that `offersBothKinds` (containers and
-   * virtual machines).
+   * Nodes get no privileges on the host if they are local virtual machines, or run on an Incus cluster (the only target
+   * that offers both containers and virtual machines).
    */
   const possiblePrivileges = $derived(form.on === 'vm' || offersBothKinds(form.on) ? [] : recipe.privileges);
-  /** The privileges that apply now. A privilege's `with` names the setting that must be on for it to apply. */
+  /** The privileges that apply now. Some apply only while a setting is on. */
   const privileges = $derived(
-    possiblePrivileges.filter((one) => one.with === undefined || form.settings[one.with] === true),
+    possiblePrivileges.filter(({ with: settingKey }) => settingKey === undefined || form.settings[settingKey] === true),
   );
   /** Rare settings are collapsed, unless one of them was filled in or is invalid. */
   let areRareSettingsShown = $state(
     untrack(() =>
-      rareParameters.some(({ key, default: defaultValue }) => (asked.settings?.[key] ?? defaultValue) !== defaultValue),
+      rareParameters.some(
+        ({ key, default: defaultValue }) => (initialRequest.settings?.[key] ?? defaultValue) !== defaultValue,
+      ),
     ),
   );
   $effect(() => {
@@ -117,18 +120,18 @@
   $effect(() => {
     const checkedInput = input;
     let isCurrent = true;
-    refusal = null;
+    deployError = null;
     shell.client.call('lab.check', checkedInput).then(
       (request) => {
         if (!isCurrent) return;
         validRequest = request;
         if (checkedInput.memoryMiB === undefined) defaultMemoryMiB = request.memoryMiB;
-        error = null;
+        validationError = null;
       },
       (thrown: unknown) => {
         if (!isCurrent) return;
         validRequest = null;
-        error = toWireError(thrown);
+        validationError = toWireError(thrown);
       },
     );
     return () => (isCurrent = false);
@@ -142,13 +145,13 @@
 
   async function deploy(): Promise<void> {
     isDeploying = true;
-    refusal = null;
+    deployError = null;
     try {
       await tasks.deploy(input);
       onClose();
     } catch (thrown) {
       const failure = toWireError(thrown);
-      refusal = failure.code === 'cancelled' ? null : failure;
+      deployError = failure.code === 'cancelled' ? null : failure;
       isDeploying = false;
     }
   }
@@ -159,7 +162,7 @@
     {parameter}
     value={form.settings[parameter.key]}
     {...getFieldError(parameter.key)}
-    grants={possiblePrivileges.filter((one) => one.with === parameter.key).map(({ text }) => text)}
+    grants={possiblePrivileges.filter(({ with: settingKey }) => settingKey === parameter.key).map(({ text }) => text)}
     onValue={(value) => (form.settings[parameter.key] = value)}
   />
 {/snippet}
@@ -175,11 +178,11 @@
   <form
     bind:this={formElement}
     id="options"
-    class:two={longTextParameters.length > 0}
+    class:two-columns={longTextParameters.length > 0}
     novalidate
     onsubmit={(event) => {
       event.preventDefault();
-      if (error === null && !isDeploying) void deploy();
+      if (validationError === null && !isDeploying) void deploy();
     }}
   >
     <div class="column">
@@ -189,9 +192,10 @@
         <div class="sub">
           {words.options.afterDeploy}
           <ol>
-            {#each followUps as followUp, at (at)}
-              {@const title = listLabFileActions(recipe).find(({ id }) => id === followUp.do)?.title ?? followUp.do}
-              <li>{words.options.nextAction(title, followUp.on, followUp.with)}</li>
+            {#each followUps as followUp, index (index)}
+              {@const { do: actionId, on: node, with: settings } = followUp}
+              {@const title = listLabFileActions(recipe).find(({ id }) => id === actionId)?.title ?? actionId}
+              <li>{words.options.nextAction(title, node, settings)}</li>
             {/each}
           </ol>
         </div>
@@ -217,7 +221,7 @@
           />
         {/snippet}
       </Field>
-      <PlaceFields bind:on={form.on} bind:vm={form.vm} errorAt={getFieldError} />
+      <PlaceFields bind:targetName={form.on} bind:usesVms={form.vm} {getFieldError} />
       <ParameterField
         parameter={nodesParameter}
         value={form.nodes}
@@ -256,8 +260,8 @@
   </form>
   {#snippet actions()}
     <!-- Errors are beside the buttons, because the form can be longer than the dialog. -->
-    {#each errors.others as other (other.message)}
-      <div class="refusal"><Notice kind="danger" urgent title={other.message} text={other.fix ?? ''} /></div>
+    {#each errors.others as formError (formError.message)}
+      <div class="refusal"><Notice kind="danger" urgent title={formError.message} text={formError.fix ?? ''} /></div>
     {/each}
     {#if errors.byField.size > 0}
       <span class="grow">
@@ -265,7 +269,7 @@
       </span>
     {/if}
     <Button onclick={onClose}>{words.common.cancel}</Button>
-    <Button kind="primary" type="submit" form="options" busy={isDeploying} disabled={error !== null}>
+    <Button kind="primary" type="submit" form="options" busy={isDeploying} disabled={validationError !== null}>
       {validRequest === null ? words.home.deployButton : words.options.go(validRequest.name)}
     </Button>
   {/snippet}
@@ -284,7 +288,7 @@
   .rare {
     padding-top: 10px;
   }
-  .two {
+  .two-columns {
     grid-template-columns: minmax(0, 1fr) minmax(0, 1fr);
     column-gap: 32px;
   }

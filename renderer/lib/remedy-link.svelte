@@ -8,18 +8,17 @@
   interface Props {
     lab: string;
     remedy: Remedy;
-    /** Whether to show only the remedy's name in bold, because its button is elsewhere. */
+    /** Whether to show only the remedy's title in bold, because its button is elsewhere. */
     isName?: boolean;
   }
   let { lab, remedy, isName = false }: Props = $props();
 
   const shell = getShell();
   const recipe = $derived(shell.stores.recipe(shell.stores.lab(lab)?.recipe ?? ''));
-  // The list of labs can arrive after a lab's view. Until then, the actions of all recipes are searched.
-  const actions = $derived(recipe?.actions ?? shell.stores.recipes?.flatMap((one) => one.actions) ?? []);
+  // The lab's recipe is unknown until the list of labs has arrived. Meanwhile, the actions of all recipes are used.
+  const actions = $derived(recipe?.actions ?? shell.stores.recipes?.flatMap((anyRecipe) => anyRecipe.actions) ?? []);
 </script>
 
-<!-- The command line shows a command at this point of a sentence; the app shows a button. -->
 {#if isName}<b>{formatRemedyTitle(remedy, actions).replace(/…$/, '')}</b>{:else}<button
     type="button"
     data-remedy={remedy.do}

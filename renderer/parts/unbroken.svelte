@@ -6,20 +6,20 @@
   }
   let { text }: Props = $props();
 
-  /**
-   * The text, split so that the odd indices hold what must not wrap, and the even indices the text in between. The
-   * pattern's three alternatives match a duration (`1.5 ms`), a word with a hyphen (`node-2`), and an address with a
-   * port (`10.0.0.1:6641`).
-   */
-  const parts = $derived(text.split(/(?<!\S)(-?[\d.]+ m?s\b|[^\s-]*-\S+|\S*\d\.\d+:\d\S*)/));
+  /** Matches a duration (`1.5 ms`), a word with a hyphen (`node-2`), or an address with a port (`10.0.0.1:6641`). */
+  const unbreakablePattern = /(?<!\S)(-?[\d.]+ m?s\b|[^\s-]*-\S+|\S*\d\.\d+:\d\S*)/;
+  const parts = $derived(text.split(unbreakablePattern));
+  /** `split` puts the matches of the pattern at the odd indices. */
+  const isUnbreakable = (partIndex: number) => partIndex % 2 === 1;
   /** Splits a long word after each equals sign or slash, where it may wrap, e.g. an option with a path. */
   const splitLongWord = (word: string) => (word.length > 28 ? word.split(/(?<=[=/])/) : [word]);
 </script>
 
 <!--
-  Browsers wrap after a hyphen, which would split `node-2` and `--force`. A word that is longer than a line still wraps.
+  Browsers wrap after a hyphen, which would split `node-2` and `--force`. The text in a span only wraps if it is longer
+  than a line.
 -->
-{#each parts as part, at (at)}{#if at % 2 === 1}{#each splitLongWord(part) as piece, index (index)}<span>
+{#each parts as part, partIndex (partIndex)}{#if isUnbreakable(partIndex)}{#each splitLongWord(part) as piece, pieceIndex (pieceIndex)}<span>
         {piece}
       </span>{/each}{:else}{part}{/if}{/each}
 

@@ -15,8 +15,8 @@
     <li>
       <Unbroken text={title} />
       {#if hasFailed}<b class="c-danger">{words.failedStep}</b>{/if}
-      {#each commands as { on, line }, number (number)}
-        <p><span class="dim">{on}</span><code class="sub"><Unbroken text={line} /></code></p>
+      {#each commands as { on: nodeOrEngine, line }, commandIndex (commandIndex)}
+        <p><span class="dim">{nodeOrEngine}</span><code class="sub"><Unbroken text={line} /></code></p>
       {/each}
     </li>
   {/each}

@@ -17,7 +17,7 @@ export interface DiskFaults {
   readonly errors?: true;
 }
 
-const fault = v.variant('is', [
+const diskFaultSchema = v.variant('is', [
   v.strictObject({
     is: v.literal('bad'),
     slowMs: v.exactOptional(
@@ -30,20 +30,22 @@ const fault = v.variant('is', [
 ]);
 
 /**
- * What is done to a disk. `bad`: it gets the {@link DiskFaults} that are set. `wipe`: its data is erased. `power`: its
- * node is killed, and loses what was not synced.
+ * What is done to a disk, by the value of `is`:
+ * - `bad`: it gets the {@link DiskFaults} that are set.
+ * - `wipe`: its data is erased.
+ * - `power`: its node is killed, and loses what was not synced.
  */
-export type DiskFault = v.InferOutput<typeof fault>;
+export type DiskFault = v.InferOutput<typeof diskFaultSchema>;
 
-/** The input of `disk.break`. `force`: a wipe may erase the only copy of something. */
+/** The input of the RPC call `disk.break`. With `force`, a wipe may erase the only copy of a write. */
 export const diskBreak = v.strictObject({
   lab: v.string(),
   nodes: v.pipe(v.array(v.string()), v.minLength(1)),
-  fault,
+  fault: diskFaultSchema,
   force: v.optional(v.boolean()),
 });
 
-/** Describes disk faults, to follow "The disk", e.g. `is slow (300 ms for each sync) and is full`. */
+/** Describes disk faults in a phrase that follows "The disk", e.g. `is slow (300 ms for each sync) and is full`. */
 export const describeDiskFaults = ({ slowMs, full, errors }: DiskFaults): string =>
   formatList([
     ...(slowMs === undefined ? [] : [`is slow (${slowMs} ms for each sync)`]),
@@ -57,12 +59,12 @@ export function formatDiskFaultLabel({ full, errors }: DiskFaults): string {
   return full ? 'disk full' : 'disk slow';
 }
 
-/** Returns the title of the change that injects a disk fault. @param nodes the formatted names of the nodes */
-export function formatDiskFaultTitle(fault: DiskFault, nodes: string): string {
+/** Returns the title of the change that injects a disk fault. @param nodeNames the formatted names of the nodes */
+export function formatDiskFaultTitle(fault: DiskFault, nodeNames: string): string {
   if (fault.is === 'bad') {
     const slow = fault.slowMs === undefined ? [] : [`slow (${fault.slowMs} ms for each sync)`];
     const states = [...slow, ...(fault.full ? ['full'] : []), ...(fault.errors ? ['fail each sync'] : [])];
-    return `Make the disk of ${nodes} ${formatList(states)}`;
+    return `Make the disk of ${nodeNames} ${formatList(states)}`;
   }
-  return fault.is === 'wipe' ? `Wipe the data of ${nodes}` : `Cut the power of ${nodes}`;
+  return fault.is === 'wipe' ? `Wipe the data of ${nodeNames}` : `Cut the power of ${nodeNames}`;
 }

@@ -3,14 +3,17 @@ import { typedCommand } from './challenge.ts';
 import { drillFaults, storedDrill, type DrillView } from './drill.ts';
 import { proofOutcomes, proofJudgements, type ProofView } from './proof.ts';
 
-const list = <S extends v.GenericSchema>(item: S) => v.pipe(v.array(item), v.readonly());
+// The schemas that validate the stored details of a result. `DrillView` and `ProofView` document the keys of a drill
+// and of a proof.
+
+const readonlyArray = <S extends v.GenericSchema>(item: S) => v.pipe(v.array(item), v.readonly());
 const [text, number] = [v.string(), v.number()];
 const [textOrNull, numberOrNull] = [v.nullable(text), v.nullable(number)];
 
-const ticks = list(v.object({ ms: number, took: numberOrNull, ok: v.nullable(v.boolean()) }));
-const commands = list(v.object({ on: text, line: text }));
+const ticksSchema = readonlyArray(v.object({ ms: number, took: numberOrNull, ok: v.nullable(v.boolean()) }));
+const commandsSchema = readonlyArray(v.object({ on: text, line: text }));
 
-const drill: v.GenericSchema<unknown, DrillView> = v.object({
+const drillSchema: v.GenericSchema<unknown, DrillView> = v.object({
   lab: text,
   recipe: text,
   way: v.exactOptional(text),
@@ -20,40 +23,47 @@ const drill: v.GenericSchema<unknown, DrillView> = v.object({
   at: numberOrNull,
   outcome: v.nullable(storedDrill.entries.outcome),
   stoppedAt: v.exactOptional(number),
-  laps: list(v.object({ id: text, title: text, ms: number })),
+  laps: readonlyArray(v.object({ id: text, title: text, ms: number })),
   writes: v.object({
     attempted: number,
     acknowledged: number,
     failed: number,
-    lost: v.nullable(list(v.object({ n: number, ms: number, node: v.exactOptional(text) }))),
+    lost: v.nullable(readonlyArray(v.object({ n: number, ms: number, node: v.exactOptional(text) }))),
     checkedAt: v.exactOptional(number),
     unacknowledged: numberOrNull,
     longestGap: numberOrNull,
     why: textOrNull,
   }),
   clients: v.exactOptional(
-    list(v.object({ node: text, acknowledged: number, refused: number, unknown: number, lost: numberOrNull })),
+    readonlyArray(v.object({ node: text, acknowledged: number, refused: number, unknown: number, lost: numberOrNull })),
   ),
-  reads: list(v.object({ node: text, state: v.picklist(['current', 'stale', 'silent']) })),
-  canary: v.object({ from: text, every: number, ticks }),
+  reads: readonlyArray(v.object({ node: text, state: v.picklist(['current', 'stale', 'silent']) })),
+  canary: v.object({ from: text, every: number, ticks: ticksSchema }),
   path: v.nullable(
-    v.object({ from: text, to: text, sent: number, answered: number, gap: v.exactOptional(number), ticks }),
+    v.object({
+      from: text,
+      to: text,
+      sent: number,
+      answered: number,
+      gap: v.exactOptional(number),
+      ticks: ticksSchema,
+    }),
   ),
   left: textOrNull,
   restored: v.boolean(),
   restoredAt: v.exactOptional(number),
-  remedy: commands,
+  remedy: commandsSchema,
 });
 
-const proof: v.GenericSchema<unknown, ProofView> = v.object({
+const proofSchema: v.GenericSchema<unknown, ProofView> = v.object({
   lab: text,
   at: v.exactOptional(number),
   headline: text,
   database: text,
-  nodes: list(text),
-  skipped: list(v.object({ node: text, why: text })),
+  nodes: readonlyArray(text),
+  skipped: readonlyArray(v.object({ node: text, why: text })),
   current: textOrNull,
-  trials: list(
+  trials: readonlyArray(
     v.object({
       node: text,
       headline: text,
@@ -68,12 +78,12 @@ const proof: v.GenericSchema<unknown, ProofView> = v.object({
     }),
   ),
   judgement: v.nullable(v.picklist(proofJudgements)),
-  restarted: list(text),
-  restores: list(text),
-  changes: v.nullable(list(text)),
+  restarted: readonlyArray(text),
+  restores: readonlyArray(text),
+  changes: v.nullable(readonlyArray(text)),
 });
 
-const conversation = v.object({
+const conversationSchema = v.object({
   from: text,
   to: text,
   service: text,
@@ -82,21 +92,21 @@ const conversation = v.object({
   bytes: number,
 });
 
-/** A step of a run that has begun, with its commands as a user would type them. Secrets are masked. */
-const step = v.object({ title: text, hasFailed: v.boolean(), commands });
-export type ReportedStep = v.InferOutput<typeof step>;
+/** A step of a run, with its commands as a user would type them. Secrets are masked. */
+const stepSchema = v.object({ title: text, hasFailed: v.boolean(), commands: commandsSchema });
+export type ReportedStep = v.InferOutput<typeof stepSchema>;
 
 /**
- * The stored details of a result, in addition to its figures. An experiment's details are in `experiment.report`, so
- * only its steps are here.
+ * The stored details of a result. For an experiment, it only has `steps`, because the result stores the experiment's
+ * report separately.
  */
 export const resultReport = v.object({
-  drill: v.exactOptional(drill),
-  proof: v.exactOptional(proof),
-  steps: v.exactOptional(list(step)),
+  drill: v.exactOptional(drillSchema),
+  proof: v.exactOptional(proofSchema),
+  steps: v.exactOptional(readonlyArray(stepSchema)),
   /** The conversations of a capture, most bytes first. */
-  traffic: v.exactOptional(list(conversation)),
+  traffic: v.exactOptional(readonlyArray(conversationSchema)),
   /** The commands typed in a challenge, oldest first. */
-  typed: v.exactOptional(list(typedCommand)),
+  typed: v.exactOptional(readonlyArray(typedCommand)),
 });
 export type ResultReport = v.InferOutput<typeof resultReport>;

@@ -9,7 +9,7 @@ export type StepState = 'todo' | 'running' | 'done' | 'skipped' | 'failed' | 'ca
 
 /** One command of a step. Secrets are masked; `run.reveal` returns them. */
 export interface CommandView {
-  /** `engine`, or the node that it runs on. */
+  /** Where it runs: `engine`, or the name of a node. */
   readonly on: string;
   /** The command line, e.g. `microovn cluster join eyJzZWNyZXQiOi…`. */
   readonly line: string;
@@ -24,12 +24,12 @@ export interface CommandView {
 
 export interface StepView {
   /**
-   * Id in the plan. Two have a meaning for screens: `add:NODE` creates a token for a node, and `join:NODE` lets
-   * the node join.
+   * The step's id in the plan. The app recognises two forms: `add:NODE` creates a token for a node, and `join:NODE`
+   * lets the node join.
    */
   readonly id: string;
   readonly title: string;
-  /** `engine`, a node name, or `all`. */
+  /** Where it runs: `engine`, the name of a node, or `all`. */
   readonly on: string;
   readonly state: StepState;
   readonly startedAt: Millis | null;
@@ -60,8 +60,10 @@ export type RunKind =
 export const toPublicRunKind = (kind: RunKind) => (kind === 'action' ? 'flow' : kind);
 
 /**
- * `failed`: waits until the user chooses to retry, keep or undo it. `kept`: failed, and nothing was removed.
- * `undone`: failed or cancelled, and everything it had created was removed.
+ * The state of a run. The less obvious ones:
+ * - `failed`: it waits until the user chooses to retry, keep or undo it.
+ * - `kept`: it has failed, and nothing was removed.
+ * - `undone`: it has failed or was cancelled, and everything that it had created was removed.
  */
 export type RunState = 'running' | 'failed' | 'undoing' | 'done' | 'kept' | 'undone' | 'cancelled';
 
@@ -78,10 +80,11 @@ export interface RemovalReceipt {
   readonly keptSnapshots?: readonly string[];
   /** Number of terminals that were closed. */
   readonly closedTerminals: number;
+  /** How long the removal took. */
   readonly ms: number;
 }
 
-/** The state of a run. */
+/** Everything that is known about a run at one moment. */
 export interface RunView {
   readonly id: string;
   readonly lab: string;
@@ -97,7 +100,7 @@ export interface RunView {
   /** Set if its next steps depend on results, so their number is not known. */
   readonly addsSteps?: true;
   readonly error?: WireError;
-  /** Number of objects that this run has created. Cancelling removes them. */
+  /** The numbers of objects that this run has created. Cancelling the run removes them. */
   readonly made: { readonly containers: number; readonly networks: number };
   readonly receipt?: RemovalReceipt;
   /** The state or result of a drill. */
@@ -106,6 +109,6 @@ export interface RunView {
   readonly experiment?: ExperimentView;
   /** The state or result of a proof. */
   readonly proof?: ProofView;
-  /** The result of a load; null unless it has succeeded. */
+  /** The result of a `load-data` run. Null unless it has succeeded. */
   readonly loaded?: LoadResult | null;
 }

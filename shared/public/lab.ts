@@ -2,8 +2,8 @@ import type { Millis, Observed } from './common.ts';
 import type { LinkState } from './link.ts';
 
 /**
- * `forming`: a run of this backend is changing the lab. `complete`: every node is a member, or the lab was
- * deployed without a cluster. `incomplete`: a run was interrupted or has failed; the lab can be finished or
+ * The state of a lab. `forming`: a run of this backend is changing the lab. `complete`: every node is a member, or the
+ * lab was deployed without a cluster. `incomplete`: a run was interrupted or has failed; the lab can be finished or
  * destroyed. `unknown`: not observed yet.
  */
 export type LabState = 'forming' | 'complete' | 'incomplete' | 'unknown';
@@ -20,26 +20,26 @@ export interface Node {
   readonly name: string;
   /** The role of a node that is not meant to be a member of the cluster, e.g. `balancer`. Missing for members. */
   readonly aside?: string;
-  /** All clients connect through this node, so the cluster cannot lose it. */
+  /** Set if all clients connect through this node, so that the cluster cannot lose it. */
   readonly entry?: true;
-  /** It belongs to the cluster even without a database server, e.g. as a chassis. */
+  /** Set if the node belongs to the cluster without having a database server, e.g. as a chassis. */
   readonly client?: true;
-  /** The product reports that this node is not a member: it has not joined yet, or was removed. */
+  /** Set if the product reports that this node is not a member: it has not joined yet, or was removed. */
   readonly outside?: true;
-  /** A step of its setup is known to be missing. `quorate finish` completes it. */
+  /** Set if a step of its setup is known to be missing. `quorate finish` completes it. */
   readonly unfinished?: true;
   /** Engine id of the container. */
   readonly id: string;
-  /** The machine of a cluster that the node runs on, e.g. `m2`. Missing if the engine is a single machine. */
+  /** The machine of an Incus cluster that hosts the node, e.g. `m2`. Missing if the engine is a single machine. */
   readonly host?: string;
   readonly state: NodeState;
   /** When this state began. Null if the engine does not report it. */
   readonly since: Millis | null;
-  /** Exit code of the last run. Null if the node has never exited. */
+  /** The exit code with which the node last stopped. Null if it has never stopped. */
   readonly exitCode: number | null;
   /**
-   * Why the node exited, e.g. `killed`, `stopped`, `out of memory`. Null unless this process saw it exit, so
-   * `quorate inspect` usually has only `exitCode`.
+   * Why the node exited, e.g. `killed`, `stopped`, `out of memory`. Null unless the reporting process saw it exit, so
+   * it is usually null in `quorate inspect`.
    */
   readonly ended: string | null;
   /** Whether the node is disconnected from a network. */
@@ -52,7 +52,7 @@ export interface Node {
    * therefore have all, some or none of its services here.
    */
   readonly services: readonly string[];
-  /** By program: the version that it reports while it runs. Missing if none does. */
+  /** The version of each running program, by the program's name. Missing if none reports a version. */
   readonly versions?: Readonly<Record<string, string>>;
   /** The faults that its disk was given. Missing if it has none, and while the node is not running. */
   readonly disk?: {
@@ -67,7 +67,7 @@ export interface Node {
   readonly usage: NodeUsage | null;
   /** Its memory limit, according to the engine. */
   readonly memoryLimitMiB: number;
-  /** Whether the node responds to its observers. */
+  /** Whether the node responds to Quorate's polls, and when it last did. */
   readonly answers: Observed;
 }
 
@@ -131,14 +131,17 @@ export interface Member extends Observed {
    * a cluster by hand.
    */
   readonly node?: string;
-  /** As printed, usually with a port. */
+  /** Its address as the product prints it, usually with a port. */
   readonly address: string;
   /**
-   * Its role as printed, e.g. `voter`, `stand-by`, `spare`. `PENDING` means that it has no role yet, and so does not
-   * count as a member.
+   * Its role as the product prints it, e.g. `voter`, `stand-by`, `spare`. With `PENDING`, it has no role yet, and does
+   * not count as a member.
    */
   readonly role: string;
-  /** As printed, e.g. `ONLINE`, `UNREACHABLE`. Null if the product only knows it after asking all members. */
+  /**
+   * Its status as the product prints it, e.g. `ONLINE`, `UNREACHABLE`. Null if the product would have to query all
+   * members to find out.
+   */
   readonly status: string | null;
   /**
    * Set if the status is bad only because the product has not checked the member again yet, e.g. right after all nodes
@@ -168,7 +171,7 @@ export interface Fact {
 /** All entities of a product. */
 export interface Entities extends Observed {
   readonly entities: readonly Entity[];
-  /** Set if they are the contents of a replicated database, and so have no node of their own. */
+  /** Set if the entities are the contents of a replicated database, and so belong to no single node. */
   readonly replicated?: true;
 }
 
@@ -178,7 +181,7 @@ export interface Entity {
   readonly kind: string;
   /** Its name in the product. */
   readonly name: string;
-  /** As printed, e.g. `Running`, `Created`, `Pending`. Null if it has no state. */
+  /** Its state as the product prints it, e.g. `Running`, `Created`, `Pending`. Null if it has no state. */
   readonly state: string | null;
   /** Whether the product reports it as defined but not created yet. */
   readonly pending: boolean;
@@ -194,9 +197,9 @@ export interface Entity {
 export interface EntityPlace {
   /** Short name of the node. */
   readonly node: string;
-  /** As printed. Null if the product reports none per node. */
+  /** The entity's state on this node, as the product prints it. Null if the product reports none per node. */
   readonly state: string | null;
-  /** The product names this node, but the node does not have the entity, e.g. an address that no interface has. */
+  /** Set if the product places the entity on this node, but it is not there, e.g. an address that no interface has. */
   readonly absent?: true;
 }
 
@@ -272,7 +275,7 @@ export interface Chassis {
   readonly encapType: string;
   /** The address at which its tunnels end. */
   readonly encapIp: string;
-  /** Its ovn-controller says that it is connected to the Southbound, and its bridge responds. */
+  /** Set if its ovn-controller reports a connection to the Southbound, and its bridge responds. */
   readonly connected?: true;
 }
 
@@ -280,8 +283,8 @@ export interface Chassis {
 export interface Gateway {
   /** Name of the router port. */
   readonly port: string;
-  /** The running node that has claimed it, if any. */
+  /** The running node that has claimed the port, if any. */
   readonly node: string | null;
-  /** Its other chassis that run, highest priority first. */
+  /** The port's other running chassis, highest priority first. */
   readonly standby: readonly string[];
 }

@@ -5,7 +5,13 @@ import { formatList, plural } from './sentences.ts';
 
 type Direction = Pick<LinkState, 'from' | 'to'>;
 
-/** How many groups of links a sentence names. */
+/** None of the receivers gets packets from any of the senders. */
+interface CutGroup {
+  readonly receivers: readonly string[];
+  readonly senders: readonly string[];
+}
+
+/** The maximum number of clauses in a sentence about links. */
 const maxClauses = 3;
 
 /**
@@ -24,60 +30,60 @@ export function formatNodeList(names: readonly string[], conjunction: 'and' | 'o
 export function describeCuts(cuts: readonly Direction[]): string {
   const directions = new Set(cuts.map(({ from, to }) => `${from} ${to}`));
   const isTwoWay = ({ from, to }: Direction) => directions.has(`${to} ${from}`);
-  const [first] = cuts;
-  const isSingleLink = first !== undefined && directions.size === 2 && isTwoWay(first);
-  if (isSingleLink) return `The link between ${formatList([first.from, first.to].toSorted(compareNames))} is cut`;
-  const oneWay = cuts.filter((one) => !isTwoWay(one));
+  const [firstCut] = cuts;
+  const isSingleLink = firstCut !== undefined && directions.size === 2 && isTwoWay(firstCut);
+  if (isSingleLink) return `The link between ${formatList([firstCut.from, firstCut.to].toSorted(compareNames))} is cut`;
+  const oneWayCuts = cuts.filter((cut) => !isTwoWay(cut));
   const clauses = [
     ...groupCuts(cuts.filter(isTwoWay)).map(
-      ([group, others]) =>
-        `${formatNodeList(group)} ${plural(group.length, 'is', 'are')} cut off from ${formatNodeList(others)}`,
+      ({ receivers, senders }) =>
+        `${formatNodeList(receivers)} ${plural(receivers.length, 'is', 'are')} cut off from ${formatNodeList(senders)}`,
     ),
-    ...groupCuts(oneWay).map(
-      ([group, others]) =>
-        `${formatNodeList(group)} ${plural(group.length, 'receives', 'receive')} nothing from ${formatNodeList(others)}`,
+    ...groupCuts(oneWayCuts).map(
+      ({ receivers, senders }) =>
+        `${formatNodeList(receivers)} ${plural(receivers.length, 'receives', 'receive')} nothing from ${formatNodeList(senders)}`,
     ),
   ];
   return [...clauses.slice(0, maxClauses), ...(clauses.length > maxClauses ? ['more links are cut'] : [])].join('; ');
 }
 
 /**
- * Groups cuts into pairs `[receivers, senders]`, in which none of the receivers hears from any of the senders.
- * Receivers that miss exactly the same senders share a pair. Those that miss the most senders come first, so a
- * partition is described from its smaller side. Two nodes are only paired once. Returns at most `maxClauses + 1` pairs,
- * which is enough to tell that a sentence omits some.
+ * Groups the receivers that are cut off from exactly the same senders. The receivers with the most cuts come first, so
+ * a partition is described from its smaller side. A cut in both directions appears in only one group. Returns at most
+ * `maxClauses + 1` groups, which is enough to tell that a sentence omits some.
  */
-function groupCuts(cuts: readonly Direction[]): readonly (readonly [readonly string[], readonly string[]])[] {
+function groupCuts(cuts: readonly Direction[]): readonly CutGroup[] {
   const cutSendersByReceiver = new Map<string, Set<string>>();
   for (const { from, to } of cuts)
     cutSendersByReceiver.set(to, (cutSendersByReceiver.get(to) ?? new Set<string>()).add(from));
-  const pairs: [string[], string[]][] = [];
-  const sendersOf = (node: string) => [...(cutSendersByReceiver.get(node) ?? [])];
+  const groups: CutGroup[] = [];
+  const listCutSenders = (node: string) => [...(cutSendersByReceiver.get(node) ?? [])];
+  const countCuts = (node: string) => cutSendersByReceiver.get(node)?.size ?? 0;
   const receivers = [...cutSendersByReceiver.keys()].toSorted(
-    (a, b) => (cutSendersByReceiver.get(b)?.size ?? 0) - (cutSendersByReceiver.get(a)?.size ?? 0) || compareNames(a, b),
+    (a, b) => countCuts(b) - countCuts(a) || compareNames(a, b),
   );
   for (const node of receivers) {
-    const senders = sendersOf(node);
-    if (senders.length === 0 || pairs.length > maxClauses) continue;
+    const senders = listCutSenders(node);
+    if (senders.length === 0 || groups.length > maxClauses) continue;
     const similarReceivers = receivers.filter(
       (receiver) =>
         cutSendersByReceiver.get(receiver)?.size === senders.length &&
         senders.every((sender) => cutSendersByReceiver.get(receiver)?.has(sender)),
     );
-    pairs.push([similarReceivers, senders]);
-    // Remove the cuts that this pair describes, in both directions.
+    groups.push({ receivers: similarReceivers, senders });
+    // Remove the cuts that this group describes, in both directions.
     for (const receiver of similarReceivers) {
       cutSendersByReceiver.delete(receiver);
       for (const sender of senders) cutSendersByReceiver.get(sender)?.delete(receiver);
     }
   }
-  return pairs;
+  return groups;
 }
 
 /** Describes link faults other than cuts, e.g. `The link between node-1 and node-2 is delayed by 700 ms`. */
 export function describeSlowLinks(links: readonly LinkState[]): string {
   const nodes = [...new Set(links.flatMap(({ from, to }) => [from, to]))].toSorted(compareNames);
-  const faults = [...new Set(links.map(describeLinkEffect))];
+  const effects = [...new Set(links.map(describeLinkEffect))];
   const commonNode = nodes.find((node) => links.every(({ from, to }) => from === node || to === node));
   const describeSubject = () => {
     if (nodes.length === 2) return `The link between ${formatList(nodes)} is`;
@@ -85,9 +91,10 @@ export function describeSlowLinks(links: readonly LinkState[]): string {
     return `${commonNode}'s links to ${formatNodeList(nodes.filter((node) => node !== commonNode))} are`;
   };
   const subject = describeSubject();
-  // If the only fault is a plain delay, take its amount from e.g. `700 ms later`.
-  const delay = faults.length === 1 ? /^([^,]+) later$/.exec(faults.join())?.[1] : undefined;
+  // A plain delay is described as e.g. `700 ms later`.
+  const [firstEffect = ''] = effects;
+  const delay = effects.length === 1 ? /^([^,]+) later$/.exec(firstEffect)?.[1] : undefined;
   if (delay !== undefined) return `${subject} delayed by ${delay}`;
-  const more = faults.length > maxClauses ? ['and more'] : [];
-  return `${subject} bad (${[...faults.slice(0, maxClauses), ...more].join('; ')})`;
+  const more = effects.length > maxClauses ? ['and more'] : [];
+  return `${subject} bad (${[...effects.slice(0, maxClauses), ...more].join('; ')})`;
 }

@@ -5,8 +5,8 @@ import { listObstacles, type WriteObstacle } from './write-requirements.ts';
 import { buildStripCell, isCellHealthy, type StripCell } from './strip-cell.ts';
 
 /**
- * Informational warnings, which do not make a lab unhealthy. They describe how the lab was built, nodes outside the
- * cluster, or a fault that the node states or the headline already show.
+ * The codes of informational warnings, which do not make a lab unhealthy. They describe how the lab was built, nodes
+ * outside the cluster, or a fault that the node states or the headline already show.
  */
 const informationalCodes: readonly WarningCode[] = [
   'database/even-voters',
@@ -27,12 +27,9 @@ export const isInformationalWarning = ({ code }: { readonly code: WarningCode })
  * Returns the first sentence of the first warning that reports a fault, without its full stop. Null if there is none.
  */
 export function describeFirstFault({ warnings = [] }: VerdictInput): string | null {
-  return (
-    warnings
-      .find((warning) => !isInformationalWarning(warning))
-      ?.message.split(/\.(?: |$)/)[0]
-      ?.replaceAll('`', '') ?? null
-  );
+  const faultWarning = warnings.find((warning) => !isInformationalWarning(warning));
+  const firstSentence = faultWarning?.message.split(/\.(?: |$)/)[0];
+  return firstSentence?.replaceAll('`', '') ?? null;
 }
 
 /** Like {@link describeFirstFault}, but only for the link warnings with this code. Empty if there is none. */
@@ -48,23 +45,32 @@ const unfinishedReasons = {
 /**
  * Returns the first reason why a lab is not healthy, without a full stop, or null if it is healthy. A healthy lab can
  * still be too small to lose a node.
- * @param cells the status summary of each database
  * @param obstacles the reasons why clients cannot write now
  */
 export function explainUnhealthy(
   lab: VerdictInput,
-  cells: readonly StripCell[] = lab.databases.map((database) => buildStripCell(database, 0, false)),
+  databaseSummaries: readonly StripCell[] = lab.databases.map((database) =>
+    buildStripCell(database, /* now */ 0, /* isUnformed */ false),
+  ),
   obstacles: readonly WriteObstacle[] = listObstacles(listWriteRequirements(lab), []),
 ): string | null {
   if (lab.concealed === true) return 'a challenge hides its status';
   if (lab.saving !== undefined) return 'a snapshot is being taken';
-  const down = lab.nodes.find(({ state, cut }) => state !== 'running' || cut === true);
-  if (down !== undefined) return `${down.name} is ${down.state === 'running' ? 'disconnected' : down.state}`;
+  const downNode = lab.nodes.find(({ state, cut }) => state !== 'running' || cut === true);
+  if (downNode !== undefined)
+    return `${downNode.name} is ${downNode.state === 'running' ? 'disconnected' : downNode.state}`;
   if (obstacles[0] !== undefined) return obstacles[0].why;
   if (lab.state !== 'complete') return unfinishedReasons[lab.state];
-  const degraded = cells.find((cell) => !isCellHealthy(cell));
-  if (degraded !== undefined) return degraded.quorum.impaired[0] ?? `${degraded.short}: ${degraded.words}`;
-  const unresponsive = lab.nodes.find(({ answers, outside }) => answers?.answers === false && outside !== true);
-  if (unresponsive !== undefined) return `${unresponsive.name} does not respond`;
+  const degradedSummary = databaseSummaries.find((summary) => !isCellHealthy(summary));
+  if (degradedSummary !== undefined) {
+    const [impairmentReason] = degradedSummary.quorum.impaired;
+    const { short: shortName, words: statusText } = degradedSummary;
+    return impairmentReason ?? `${shortName}: ${statusText}`;
+  }
+  const unresponsiveMember = lab.nodes.find(({ answers: liveness, outside }) => {
+    const isMember = outside !== true;
+    return liveness?.answers === false && isMember;
+  });
+  if (unresponsiveMember !== undefined) return `${unresponsiveMember.name} does not respond`;
   return describeFirstFault(lab) ?? (lab.unsettled === true ? 'some checks have not ended' : null);
 }

@@ -8,29 +8,32 @@ import { formatChallengeEnding, formatChallengeGoals, formatChallengeHint } from
  */
 export async function checkChallenge(cli: CliContext, lab: string): Promise<number> {
   await requireEngine(cli);
-  const view = await cli.client.call('challenge.check', { lab }, cli.signal);
-  const isSolved = view.goals.every(({ isMet }) => isMet === true);
-  const solvedMessage = view.state === 'given-up' ? 'The lab works again.' : 'Solved.';
-  printResult(cli, 'challenge', view, () => [
-    isSolved ? solvedMessage : 'Not solved yet.',
-    ...formatChallengeGoals(view.goals).map((line) => `  ${line}`),
-    ...(hasErased(view.goals) ? [`Restore it, or try again from the start: \`quorate challenge --again ${lab}\``] : []),
-    ...(isSolved && view.state === 'solved' ? formatChallengeEnding(view) : []),
+  const challenge = await cli.client.call('challenge.check', { lab }, cli.signal);
+  const areAllGoalsMet = challenge.goals.every(({ isMet }) => isMet === true);
+  const successMessage = challenge.state === 'given-up' ? 'The lab works again.' : 'Solved.';
+  printResult(cli, 'challenge', challenge, () => [
+    areAllGoalsMet ? successMessage : 'Not solved yet.',
+    ...formatChallengeGoals(challenge.goals).map((line) => `  ${line}`),
+    ...(hasErased(challenge.goals)
+      ? [`Restore it, or try again from the start: \`quorate challenge --again ${lab}\``]
+      : []),
+    ...(areAllGoalsMet && challenge.state === 'solved' ? formatChallengeEnding(challenge) : []),
   ]);
-  return isSolved ? 0 : 1;
+  return areAllGoalsMet ? 0 : 1;
 }
 
 /** Runs `quorate challenge hint`: reveals the next hint, and prints it after the earlier ones. */
 export async function hintAtChallenge(cli: CliContext, lab: string): Promise<void> {
   await requireEngine(cli);
-  const view = await cli.client.call('challenge.hint', { lab }, cli.signal);
-  printResult(cli, 'challenge', view, () => view.hints.flatMap(formatChallengeHint));
+  const challenge = await cli.client.call('challenge.hint', { lab }, cli.signal);
+  printResult(cli, 'challenge', challenge, () => challenge.hints.flatMap(formatChallengeHint));
 }
 
 /** Runs `quorate challenge give-up`: ends the challenge, and prints all hints and the cause. The lab stays broken. */
 export async function giveUpChallenge(cli: CliContext, lab: string): Promise<void> {
   await requireEngine(cli);
-  const view = await cli.client.call('challenge.giveUp', { lab }, cli.signal);
-  const openingLines = view.state === 'solved' ? ['It is solved already.'] : view.hints.flatMap(formatChallengeHint);
-  printResult(cli, 'challenge', view, () => [...openingLines, ...formatChallengeEnding(view)]);
+  const challenge = await cli.client.call('challenge.giveUp', { lab }, cli.signal);
+  const openingLines =
+    challenge.state === 'solved' ? ['It is solved already.'] : challenge.hints.flatMap(formatChallengeHint);
+  printResult(cli, 'challenge', challenge, () => [...openingLines, ...formatChallengeEnding(challenge)]);
 }

@@ -2,14 +2,14 @@ import type { DatabaseView } from '../../../shared/model/database.ts';
 import { getQuorum } from '../../../shared/verdict/quorum.ts';
 
 /**
- * Remembers which databases have ever been writable. A deploy sets up the clients' address last, so an outage before
- * that is expected, and no fault.
+ * Tells a database that a deploy has not finished setting up from one that has failed. A deploy sets up the clients'
+ * address last, so an outage is expected until the database has been writable once.
  */
 export class FirstWrites {
-  readonly #everWritable = new Set<string>();
+  readonly #setUpDatabaseIds = new Set<string>();
 
   /**
-   * Marks an outage as `initial` if a run is in progress and the database has never been writable.
+   * Returns the databases, and sets `initial` on the outage of each one that is still being set up.
    * @param isRunActive whether a run is changing the lab
    */
   mark(databases: readonly DatabaseView[], isRunActive: boolean): readonly DatabaseView[] {
@@ -17,10 +17,9 @@ export class FirstWrites {
       const { id, outage } = database;
       const isWritableNow = outage === undefined && getQuorum(database).leader !== null;
       // Outside a run, a database is assumed to have been set up, so any later outage is a real one.
-      if (!isRunActive || isWritableNow) this.#everWritable.add(id);
-      return outage === undefined || this.#everWritable.has(id)
-        ? database
-        : { ...database, outage: { ...outage, initial: true as const } };
+      if (!isRunActive || isWritableNow) this.#setUpDatabaseIds.add(id);
+      if (outage === undefined || this.#setUpDatabaseIds.has(id)) return database;
+      return { ...database, outage: { ...outage, initial: true as const } };
     });
   }
 }

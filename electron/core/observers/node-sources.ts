@@ -31,14 +31,11 @@ export function toWatchedNodes(nodes: readonly FoundNode[]): readonly WatchedNod
  */
 export class NodeSources<S extends { readonly asking: boolean; close(): void }> {
   readonly #entries = new Map<string, { readonly node: WatchedNode; readonly source: S; isClosed: boolean }>();
-  /**
-   * The nodes that have been running since observation began. Only for these can a missing response mean that the
-   * initial poll is still pending.
-   */
-  #runningSinceStart: Set<string> | null = null;
+  /** The nodes that have been running ever since the first call of `syncWithNodes`. Null before that call. */
+  #continuouslyRunningNodes: Set<string> | null = null;
   #nodes: readonly WatchedNode[] = [];
 
-  constructor(private readonly make: (node: WatchedNode) => S) {}
+  constructor(private readonly openSource: (node: WatchedNode) => S) {}
 
   /** The nodes as the engine last listed them. */
   get nodes(): readonly WatchedNode[] {
@@ -62,7 +59,9 @@ export class NodeSources<S extends { readonly asking: boolean; close(): void }> 
    */
   set(nodes: readonly WatchedNode[]): void {
     this.#nodes = nodes;
-    this.#runningSinceStart ??= new Set(nodes.filter((node) => node.state === 'running').map((node) => node.name));
+    this.#continuouslyRunningNodes ??= new Set(
+      nodes.filter((node) => node.state === 'running').map((node) => node.name),
+    );
     for (const [name, { source }] of this.#entries)
       if (!nodes.some((node) => node.name === name)) {
         source.close();
@@ -78,19 +77,23 @@ export class NodeSources<S extends { readonly asking: boolean; close(): void }> 
       if (entry !== undefined && (!isUp || hasRestarted)) {
         entry.source.close();
         entry.isClosed = true;
-        this.#runningSinceStart.delete(node.name);
+        this.#continuouslyRunningNodes.delete(node.name);
       }
-      // A late response of the engine can list a running node as stopped, so a closed source is reopened even without a
-      // restart.
+      // An outdated response of the engine can list a running node as stopped, so a closed source is reopened even
+      // without a restart.
       const hasOpenSource = entry !== undefined && !entry.isClosed;
-      if (isUp && !hasOpenSource) this.#entries.set(node.name, { node, source: this.make(node), isClosed: false });
+      if (isUp && !hasOpenSource)
+        this.#entries.set(node.name, { node, source: this.openSource(node), isClosed: false });
     }
   }
 
-  /** Whether a node's initial poll is still pending, so that it is too early to call the node unresponsive. */
+  /**
+   * Whether a node's first response is still outstanding, so that it is too early to call the node unresponsive. This
+   * only applies to a node that has been running since observation began.
+   */
   asking(node: string): boolean {
-    const state = this.#nodes.find((one) => one.name === node)?.state;
-    return state === 'running' && this.#runningSinceStart?.has(node) === true && this.get(node)?.asking === true;
+    const state = this.#nodes.find((watchedNode) => watchedNode.name === node)?.state;
+    return state === 'running' && this.#continuouslyRunningNodes?.has(node) === true && this.get(node)?.asking === true;
   }
 
   close(): void {

@@ -22,42 +22,42 @@ const timeoutExitCode = 124;
  * Runs a command in a node and collects its output. The command can be cut short in three ways:
  * 1. It is wrapped in `timeout`, which terminates the command and its children at the deadline, even if this process is
  *    gone.
- * 2. If the command still runs 3 s later (in a paused node, or because it left the process group of `timeout`), its
- *    session is killed. The session is all processes that carry the command's `mark`, an id in their environment.
- * 3. When the signal aborts, the session gets TERM, then KILL after 1 s, and `cancelled` is thrown.
+ * 2. If it still runs 3 s later, e.g. because it left the process group of `timeout`, its session is killed. A session
+ *    is all processes that have the command's `execTag` in their environment.
+ * 3. If the signal aborts, its session is killed too, and `cancelled` is thrown.
  * @throws LabError 'node/not-running' | 'cancelled' | 'engine/*'
  */
 export async function execInNode(
   { sessions, agents }: { readonly sessions: NodeSessions; readonly agents: NodeAgents },
-  id: string,
+  nodeId: string,
   command: readonly string[],
   options: ExecOptions,
 ): Promise<ExecResult> {
   const startedAt = Date.now();
   const timeoutSeconds = Math.max(options.timeout, 1) / 1000;
-  const wrapped = ['timeout', '-k', String(killGraceSeconds), timeoutSeconds.toFixed(3), ...command];
-  const process = await agents.start(id, wrapped, {
+  const argvWithTimeout = ['timeout', '-k', String(killGraceSeconds), timeoutSeconds.toFixed(3), ...command];
+  const nodeProcess = await agents.start(nodeId, argvWithTimeout, {
     stdin: options.stdin !== undefined,
     isPoll: options.isPoll === true,
     ...(options.environment === undefined ? {} : { environment: options.environment }),
     ...(options.signal === undefined ? {} : { signal: options.signal }),
   });
-  const { stream, mark } = process;
+  const { stream, mark } = nodeProcess;
   // A command may exit without reading its input, which is not an error.
   stream.on('error', () => stream.destroy());
   if (options.stdin !== undefined) stream.end(options.stdin);
   const collected = collectOutput(stream, options);
-  const outcome = await waitForEnd(collected.ended, options, exitAllowanceMs);
+  const outcome = await waitForOutputEnd(collected.ended, options, exitAllowanceMs);
   if (outcome !== 'ended') {
-    const deadlineAt = Date.now() + 5000;
-    await killSession(sessions, id, mark, 'TERM', { ended: collected.hasEnded, until: deadlineAt }).catch(
+    const killDeadlineAt = Date.now() + 5000;
+    await killSession(sessions, nodeId, mark, 'TERM', { ended: collected.hasEnded, until: killDeadlineAt }).catch(
       ignoreUnavailableNode,
     );
     stream.destroy();
     if (outcome === 'aborted') throw new LabError('cancelled', 'Cancelled.');
     return { exitCode: timeoutExitCode, ...collected.text(), timedOut: true };
   }
-  const exit = await waitForExitCode(process, startedAt + options.timeout + exitAllowanceMs);
+  const exit = await waitForExitCode(nodeProcess, startedAt + options.timeout + exitAllowanceMs);
   const isPastDeadline = Date.now() - startedAt >= options.timeout;
   return {
     ...exit,
@@ -79,9 +79,9 @@ function collectOutput(
 ): CollectedOutput {
   const text = { stdout: '', stderr: '' };
   const decoders = { stdout: new StringDecoder('utf8'), stderr: new StringDecoder('utf8') };
-  const demux = new StreamDemultiplexer((name, bytes) => {
-    const piece = decoders[name].write(bytes);
-    if (text[name].length < outputLimit) text[name] += piece;
+  const demux = new StreamDemultiplexer((streamName, bytes) => {
+    const piece = decoders[streamName].write(bytes);
+    if (text[streamName].length < outputLimit) text[streamName] += piece;
     if (piece !== '') onOutput?.(piece);
   });
   let hasEnded = false;
@@ -99,22 +99,22 @@ function collectOutput(
 }
 
 /** Waits until the output ends, the signal aborts, or `extraMs` have passed after the deadline. */
-async function waitForEnd(
+async function waitForOutputEnd(
   ended: Promise<void>,
   options: ExecOptions,
   extraMs: number,
-): Promise<'ended' | 'aborted' | 'late'> {
+): Promise<'ended' | 'aborted' | 'overdue'> {
   return new Promise((resolve) => {
-    const done = (value: 'ended' | 'aborted' | 'late') => {
+    const finish = (outcome: 'ended' | 'aborted' | 'overdue') => {
       clearTimeout(timer);
       options.signal?.removeEventListener('abort', onAbort);
-      resolve(value);
+      resolve(outcome);
     };
-    const onAbort = () => done('aborted');
-    const timer = setTimeout(() => done('late'), options.timeout + extraMs);
+    const onAbort = () => finish('aborted');
+    const timer = setTimeout(() => finish('overdue'), options.timeout + extraMs);
     options.signal?.addEventListener('abort', onAbort, { once: true });
-    if (options.signal?.aborted === true) done('aborted');
-    void ended.then(() => done('ended'));
+    if (options.signal?.aborted === true) finish('aborted');
+    void ended.then(() => finish('ended'));
   });
 }
 
@@ -123,11 +123,11 @@ async function waitForEnd(
  * output and keep running. A command that exits without a code, or still runs at the deadline, is reported as killed.
  */
 async function waitForExitCode(
-  process: NodeProcess,
+  nodeProcess: NodeProcess,
   deadlineAt: number,
 ): Promise<Pick<ExecResult, 'exitCode' | 'outOfMemory'>> {
   for (let delayMs = 2; ; delayMs = Math.min(delayMs * 2, 100)) {
-    const { running, code, outOfMemory } = await process.exitCode();
+    const { running, code, outOfMemory } = await nodeProcess.exitCode();
     if (code !== null) return { exitCode: code, ...(outOfMemory && { outOfMemory }) };
     if (!running || Date.now() > deadlineAt) return { exitCode: sigkillExitCode };
     await new Promise((resolve) => setTimeout(resolve, delayMs));

@@ -8,11 +8,10 @@ const maxResponseChars = 4 * 1024 * 1024;
 /** A one-line request to a Unix socket in a node. */
 export interface SocketRequest {
   readonly node: string;
-  /** Path of the unix socket in that node. */
   readonly socket: string;
   /** The request, without its trailing newline. */
   readonly line: string;
-  /** Milliseconds for the whole response. It is multiplied by the node's timeout factor. */
+  /** The timeout for the whole response. It is multiplied by the node's timeout factor. */
   readonly timeout: number;
   /** Called if nothing listens on the socket yet. The request still waits until its timeout. */
   readonly onAbsent?: () => void;
@@ -30,7 +29,7 @@ export function querySocket(sockets: NodeSockets, request: SocketRequest): Promi
   return new Promise((resolve, reject) => {
     const stream = sockets.open(socket);
     let response = '';
-    const unresponsiveError = (why: string) => new LabError('source/silent', `${node}: ${socket}: ${why}`);
+    const unresponsiveError = (reason: string) => new LabError('source/silent', `${node}: ${socket}: ${reason}`);
     const cancelTimer = nodeTimers.after(timeoutMs, () => {
       reject(unresponsiveError(`no answer within ${timeoutMs / 1000} s`));
       stream.close();

@@ -10,38 +10,38 @@ import { DockerApi } from '../docker/api.ts';
 import { getKitFolder, ownerSocketName, type VmFolders } from './folders.ts';
 import { isOwnerOutdated, readOwnerVersion, type OwnerVersion } from './owner-program.ts';
 
-/** How long the owner process has to accept connections. It first reconnects to running machines. */
+/** How long the owner process may take to start listening. It first reconnects to running machines. */
 const startTimeoutMs = 30_000;
 /** How long a second owner process waits for the lock, since the first may be starting or exiting. */
-const lockSeconds = startTimeoutMs / 1000;
+const lockTimeoutSeconds = startTimeoutMs / 1000;
 
-const program = join(packageRoot, 'dist', 'vm-owner.js');
+const ownerScript = join(packageRoot, 'dist', 'vm-owner.js');
 
 /**
- * Starts the owner process, the daemon that runs all virtual machines, unless a current version of it is running. It
- * outlives this process. `flock` ensures that only one runs, and the kernel releases that lock even if the owner is
- * killed.
+ * Starts the owner process, the daemon that runs all virtual machines, unless a current version of it is running. The
+ * daemon outlives its caller. `flock` ensures that only one runs, and the kernel releases that lock even if the daemon
+ * is killed.
  * @returns the path of its socket
- * @throws LabError 'engine/unreachable' with its output
+ * @throws LabError 'engine/unreachable' with the daemon's log, if it does not start
  */
 export async function ensureOwner(folders: VmFolders): Promise<string> {
   const socketPath = join(folders.state, ownerSocketName);
-  const version = await readOwnerVersion(program, getKitFolder(folders));
+  const installedVersion = await readOwnerVersion(ownerScript, getKitFolder(folders));
   if (await isSocketListening(socketPath)) {
-    const wasStopped = await stopIfOutdated(socketPath, version);
+    const wasStopped = await stopIfOutdated(socketPath, installedVersion);
     if (!wasStopped) return socketPath;
   }
   await mkdir(folders.state, { recursive: true, mode: 0o700 });
   const statePath = (name: string) => join(folders.state, name);
   const log = await open(statePath('owner.log'), 'w', 0o600);
   const command = [
-    ...buildDetachedCommand(program, process.env),
+    ...buildDetachedCommand(ownerScript, process.env),
     folders.state,
     folders.cache,
-    String(version.builtAt),
-    version.build,
+    String(installedVersion.builtAt),
+    installedVersion.build,
   ];
-  const child = spawn('flock', ['--no-fork', '--timeout', String(lockSeconds), statePath('lock'), ...command], {
+  const child = spawn('flock', ['--no-fork', '--timeout', String(lockTimeoutSeconds), statePath('lock'), ...command], {
     detached: true,
     stdio: ['ignore', log.fd, log.fd],
     // In the desktop app the executable is Electron, which must be told to run as Node.js.
@@ -67,7 +67,7 @@ export async function ensureOwner(folders: VmFolders): Promise<string> {
  * is replaced.
  * @returns whether it was stopped
  */
-async function stopIfOutdated(socketPath: string, ownVersion: OwnerVersion): Promise<boolean> {
+async function stopIfOutdated(socketPath: string, installedVersion: OwnerVersion): Promise<boolean> {
   const api = new DockerApi({ socketPath });
   try {
     const info = await api.json<{ readonly BuiltAt: number; readonly Build?: string }>({
@@ -75,7 +75,7 @@ async function stopIfOutdated(socketPath: string, ownVersion: OwnerVersion): Pro
       path: '/info',
       purpose: 'read its version',
     });
-    if (!isOwnerOutdated({ build: info.Build ?? '', builtAt: info.BuiltAt }, ownVersion)) return false;
+    if (!isOwnerOutdated({ build: info.Build ?? '', builtAt: info.BuiltAt }, installedVersion)) return false;
     await api.json({ method: 'POST', path: '/quit', purpose: 'end the old process for virtual machines' });
     return true;
   } finally {

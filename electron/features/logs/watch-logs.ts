@@ -23,58 +23,57 @@ export interface LogDependencies {
  */
 const pollIntervalMs = 1000;
 /** The number of nodes that are read at the same time. */
-const concurrentNodes = 4;
-/** How many times more a request with `long` reads, to show older lines. */
-const longBudgetFactor = 16;
-/** The most that one poll reads: `all` is shared by all files, and `file` limits each. */
-const budgetBytes = { all: 8 * 2 ** 20, file: 256 * 2 ** 10 };
+const maxConcurrentNodes = 4;
+/** A request can ask for older lines (`long`). It then reads this many times more bytes. */
+const olderLinesBudgetFactor = 16;
+/** The most bytes that one poll reads. */
+const budgetBytes = { total: 8 * 2 ** 20, perFile: 256 * 2 ** 10 };
 
 /**
- * Streams a lab's logs: first the end of each file, then the lines that are added. It polls instead of running
- * `tail -F` in each node, because that process would end up in snapshots, and could not tell where to continue after a
- * restart.
- * @param end called with null when the lab is destroyed, or with an error if the lab or the node does not exist
+ * Streams a lab's logs: first the end of each file, then the lines that are added. Problems with reading a node are
+ * sent as *notes*. It polls instead of running `tail -F` in each node, because that process would end up in snapshots,
+ * and could not tell where to continue after a restart.
+ * @param onEnd called with null when the lab is destroyed, or with an error if the initial poll fails
  * @returns a function that stops the stream
  */
 export function watchLogs(
   deps: LogDependencies,
   input: TopicInput<'logs'>,
-  push: (batch: LogBatch) => void,
-  end: (error: WireError | null) => void,
+  onBatch: (batch: LogBatch) => void,
+  onEnd: (error: WireError | null) => void,
 ): () => void {
-  const stopping = new AbortController();
-  const { signal } = stopping;
-  const logs = new LabLogReader(deps, input);
+  const abortController = new AbortController();
+  const { signal } = abortController;
+  const labReader = new LabLogReader(deps, input);
   let previousBatch: Omit<LogBatch, 'first'> | null = null;
-  let pushedNotes: readonly LogNote[] | null = null;
-  const follow = async () => {
+  let lastSentNotes: readonly LogNote[] | null = null;
+  const pollUntilStopped = async () => {
     while (!signal.aborted) {
       const startedAt = Date.now();
-      const batch = await logs.poll(signal).catch((thrown: unknown) => {
+      const batch = await labReader.poll(signal).catch((thrown: unknown) => {
         const { code, message } = toWireError(thrown);
         // After the initial poll, only a destroyed lab ends the stream. Any other failure becomes a note.
         if (previousBatch === null || code === 'input/unknown') throw thrown;
         return { ...previousBatch, notes: [{ node: null, text: message, failed: true }] };
       });
-      // A note reports a problem with reading a node. Only pass it on if the previous poll had a note for that node
-      // too, since a node that is being stopped or replaced is briefly unreadable. The initial poll passes on all
-      // notes.
+      // A node that is being stopped or replaced is briefly unreadable. So after the initial poll, a note is only sent
+      // if the previous poll had one for that node too.
       const notes = batch.notes.filter(
         ({ node }) => previousBatch === null || previousBatch.notes.some((note) => note.node === node),
       );
-      const hasChanges = batch.lines.length > 0 || JSON.stringify(notes) !== JSON.stringify(pushedNotes);
-      if (hasChanges && !signal.aborted) push({ ...batch, notes, first: previousBatch === null });
-      // A failed poll repeats `previousBatch`, so store it without its lines.
+      const hasChanges = batch.lines.length > 0 || JSON.stringify(notes) !== JSON.stringify(lastSentNotes);
+      if (hasChanges && !signal.aborted) onBatch({ ...batch, notes, first: previousBatch === null });
+      // A failed poll sends `previousBatch` again, and must not repeat its lines.
       previousBatch = { ...batch, lines: [] };
-      pushedNotes = notes;
+      lastSentNotes = notes;
       await sleep(Math.max(pollIntervalMs, Date.now() - startedAt), undefined, { signal });
     }
   };
-  follow().catch((thrown: unknown) => {
+  pollUntilStopped().catch((thrown: unknown) => {
     // A failure of the initial poll is an error. A later one means that the lab was destroyed.
-    if (!signal.aborted) end(previousBatch === null ? toWireError(thrown) : null);
+    if (!signal.aborted) onEnd(previousBatch === null ? toWireError(thrown) : null);
   });
-  return () => stopping.abort();
+  return () => abortController.abort();
 }
 
 /** Polls the logs of all nodes of a lab, or of one node, and merges their lines by time. */
@@ -88,28 +87,31 @@ export class LabLogReader {
 
   /** Returns the lines that were added since the last poll. @throws LabError 'input/unknown' | 'engine/unreachable' */
   async poll(signal: AbortSignal): Promise<Omit<LogBatch, 'first'>> {
-    const { lab, node: onlyNode, long } = this.input;
+    const { lab, node: onlyNode, long: wantsOlderLines } = this.input;
     const found = await this.deps.labs.find(lab);
-    const { logs = [] } = getLabRecipe(this.deps.recipes, readLabRequest(lab, found), found);
+    const { logs: logFiles = [] } = getLabRecipe(this.deps.recipes, readLabRequest(lab, found), found);
     const allNodes = found.nodes.toSorted((a, b) => compareNames(a.node, b.node));
     const nodes = allNodes.filter(({ node }) => onlyNode === undefined || node === onlyNode);
-    // A node that was seen before is no error, because it can be missing briefly while it is restored.
+    // A node that existed at an earlier poll is no error, because it can be missing briefly while a snapshot is
+    // restored.
     if (onlyNode !== undefined && nodes.length === 0 && !this.#readersByNode.has(onlyNode))
       throw unknownNode(lab, onlyNode, allNodes);
-    const bytesPerFile = Math.floor(Math.min(budgetBytes.file, budgetBytes.all / (nodes.length * logs.length)));
+    const bytesPerFile = Math.floor(
+      Math.min(budgetBytes.perFile, budgetBytes.total / (nodes.length * logFiles.length)),
+    );
     const pollNode = (node: FoundNode) => {
       const reader =
         this.#readersByNode.get(node.node) ??
-        new NodeLogReader(this.deps.engine, logs, bytesPerFile * (long ? longBudgetFactor : 1));
+        new NodeLogReader(this.deps.engine, logFiles, bytesPerFile * (wantsOlderLines ? olderLinesBudgetFactor : 1));
       this.#readersByNode.set(node.node, reader);
       return reader.poll(node, signal);
     };
     const results: NewLogLines[] = [];
-    for (let index = 0; index < nodes.length; index += concurrentNodes)
-      results.push(...(await Promise.all(nodes.slice(index, index + concurrentNodes).map(pollNode))));
+    for (let index = 0; index < nodes.length; index += maxConcurrentNodes)
+      results.push(...(await Promise.all(nodes.slice(index, index + maxConcurrentNodes).map(pollNode))));
     return {
       lines: sortLogLines(results.flatMap(({ lines }) => lines)),
-      files: logs.map(({ name }) => name),
+      files: logFiles.map(({ name }) => name),
       notes: results.flatMap(({ notes }) => notes),
       completeFrom: results.map(({ completeFrom }) => completeFrom).reduce(getLaterTime, null),
     };

@@ -8,8 +8,8 @@ import type { ValidationProblem } from '../../../shared/walkthrough/walkthrough.
 const maxReportedErrors = 50;
 
 /**
- * A validation error in a user's file. It has no position (`at`) if the cause is not in the file itself, e.g. a name
- * that another lab has.
+ * A validation error in a user's file. It has no position (`at`) if the cause is not in the file itself, e.g. if
+ * another lab has the same name.
  */
 export interface ValidationError extends WireError {
   /** The file, if it is not the one that was checked, e.g. a preseed that was passed with it. */
@@ -24,45 +24,51 @@ export function createValidationError(at: TextPosition, field: string, message: 
   return { code: 'input/invalid', message, field, at, ...(fix === undefined ? {} : { fix }) };
 }
 
-/** Converts validation errors to the problems shown to users, each with a line and column, in the order of the file. */
+/**
+ * Converts validation errors to `ValidationProblem`s, the form in which users see them, in the order of the file.
+ * @param noun what they are called in the note about omitted ones
+ */
 export function toSortedProblems(
   errors: readonly ValidationError[],
-  kind: 'mistake' | 'warning' = 'mistake',
+  noun: 'mistake' | 'warning' = 'mistake',
 ): readonly ValidationProblem[] {
   const problems = sortByPosition(errors).map(({ at, message, fix }) => ({
     ...(at ?? { line: 1, column: 1 }),
     message,
     ...(fix === undefined ? {} : { fix }),
   }));
-  return truncateProblems(problems, kind);
+  return truncateProblems(problems, noun);
 }
 
 /** Limits a list of problems to 50. If there are more, the last one says how many are left out. */
 export function truncateProblems(
   problems: readonly ValidationProblem[],
-  kind: 'mistake' | 'warning',
+  noun: 'mistake' | 'warning',
 ): readonly ValidationProblem[] {
-  const last = problems[maxReportedErrors - 1];
-  if (last === undefined || problems.length === maxReportedErrors) return problems;
-  const message = `From here on, ${problems.length - maxReportedErrors + 1} more ${kind}s are not shown.`;
-  return [...problems.slice(0, maxReportedErrors - 1), { line: last.line, column: last.column, message }];
+  const firstOmitted = problems[maxReportedErrors - 1];
+  if (firstOmitted === undefined || problems.length <= maxReportedErrors) return problems;
+  const message = `From here on, ${problems.length - maxReportedErrors + 1} more ${noun}s are not shown.`;
+  return [
+    ...problems.slice(0, maxReportedErrors - 1),
+    { line: firstOmitted.line, column: firstOmitted.column, message },
+  ];
 }
 
 /**
- * Combines validation errors into one `LabError`. Their messages begin with `FILE:LINE:COLUMN`, and their fields with
- * `line 4: ` if they are in the lab file.
- * @param path the lab file, if there is one
+ * Combines validation errors into one `LabError`. If an error has a position, its message gets the prefix
+ * `FILE:LINE:COLUMN`. If it is in the lab file, its field also gets a prefix such as `line 4: `.
  */
-export function combineValidationErrors(errors: readonly ValidationError[], path: string | null): LabError {
+export function combineValidationErrors(errors: readonly ValidationError[], labFilePath: string | null): LabError {
   const [first, ...others] = sortByPosition(errors)
     .slice(0, maxReportedErrors)
     .map(({ file, ...error }): WireError => {
       if (error.at === undefined) return error;
       const { line, column } = error.at;
-      const isInLabFile = file === undefined && path !== null;
-      const name = basename(file ?? path ?? error.field ?? '');
+      const isInLabFile = file === undefined && labFilePath !== null;
+      // A text that came from no file is named after its field.
+      const sourceName = basename(file ?? labFilePath ?? error.field ?? '');
       const field = [...(isInLabFile ? [`line ${line}`] : []), ...(error.field ? [error.field] : [])].join(': ');
-      return { ...error, message: `${name}:${line}:${column}: ${error.message}`, field };
+      return { ...error, message: `${sourceName}:${line}:${column}: ${error.message}`, field };
     });
   if (first === undefined) throw new LabError('internal', 'The file was refused without a reason.');
   return new LabError(first.code, first.message, { ...first, ...(others.length === 0 ? {} : { others }) });

@@ -8,12 +8,18 @@ import { YamlText } from './yaml-text.ts';
  */
 export function serialiseYaml(values: object): string {
   const text = stringify(values, { lineWidth: 0, aliasDuplicateObjects: false });
-  if (JSON.stringify(new YamlText(normaliseLineEnds(text)).map) === JSON.stringify(values)) return text;
-  // The round trip failed, because the reader replaces curly quotes and unusual spaces that look pasted. Write them as
-  // escapes, which it leaves alone.
-  const quoted = { defaultStringType: 'QUOTE_DOUBLE', defaultKeyType: 'PLAIN', doubleQuotedAsJSON: true } as const;
-  return stringify(values, { lineWidth: 0, aliasDuplicateObjects: false, ...quoted }).replaceAll(
+  const valuesReadBack = new YamlText(normaliseLineEnds(text)).map;
+  const survivesRoundTrip = JSON.stringify(valuesReadBack) === JSON.stringify(values);
+  if (survivesRoundTrip) return text;
+  // The reader replaces curly quotes and unusual spaces, because it assumes that they were pasted by mistake. It leaves
+  // escapes alone, so write them as escapes.
+  const quotingOptions = {
+    defaultStringType: 'QUOTE_DOUBLE',
+    defaultKeyType: 'PLAIN',
+    doubleQuotedAsJSON: true,
+  } as const;
+  return stringify(values, { lineWidth: 0, aliasDuplicateObjects: false, ...quotingOptions }).replaceAll(
     /[^\S \n]|[“”„‘’‚]/g,
-    (letter) => `\\u${letter.charCodeAt(0).toString(16).padStart(4, '0')}`,
+    (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
   );
 }

@@ -17,21 +17,24 @@
    * forecast, and explains the highlighted fault at the bottom.
    */
   interface Props {
-    breaks: BreakState;
+    breakState: BreakState;
   }
-  let { breaks }: Props = $props();
+  let { breakState }: Props = $props();
 
   const words = labWords.break;
   const id = $props.id();
   let highlightedId = $state<string | null>(null);
-  const rows = $derived(breaks.isOpen ? breaks.rows : { node: [], links: [] });
+  const rows = $derived(breakState.isOpen ? breakState.rows : { node: [], links: [] });
   const allRows = $derived([...rows.node, ...rows.links]);
   const explainedRow = $derived(allRows.find((row) => row.id === highlightedId) ?? allRows[0]);
 
   /** The element that had the focus before the menu opened, e.g. the node on which B was pressed. */
   let previouslyFocused: Element | null = null;
 
-  /** Returns the focus to the node that had it. Otherwise the menu's default applies, which focuses its button. */
+  /**
+   * If a node had the focus before the menu opened, focuses it again. Otherwise the menu's button gets the focus by
+   * default.
+   */
   function onCloseAutoFocus(event: Event): void {
     const element = previouslyFocused;
     previouslyFocused = null;
@@ -43,22 +46,23 @@
   function onkeydowncapture(event: KeyboardEvent): void {
     const direction = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
     const isOnSubmenuTrigger = event.target instanceof Element && event.target.hasAttribute('aria-haspopup');
-    // A single letter opens this menu, so the user may be typing text meant for a terminal. Any further letter
-    // therefore closes the menu. The left and right arrows choose another node.
-    if (isPrintableKey(event) || event.key === ' ') breaks.close();
+    // The key B opens this menu, so the user may really be typing text meant for a terminal. Any further character
+    // therefore closes the menu.
+    if (isPrintableKey(event) || event.key === ' ') breakState.close();
     else if (direction === undefined || isOnSubmenuTrigger) return;
     else {
-      const currentIndex = breaks.nodes.indexOf(breaks.node ?? '');
-      breaks.choose(breaks.nodes.at((currentIndex + direction) % breaks.nodes.length) ?? '');
+      // The left and right arrows choose the previous or next node.
+      const currentIndex = breakState.nodes.indexOf(breakState.node ?? '');
+      breakState.choose(breakState.nodes.at((currentIndex + direction) % breakState.nodes.length) ?? '');
     }
     event.preventDefault();
     event.stopPropagation();
   }
 </script>
 
-{#snippet cells({ title, icon, outlook }: BreakRow)}
+{#snippet rowContent({ title, icon, outlook }: BreakRow)}
   <span class="icon"><Icon {icon} /></span>
-  <span class="words">{title}</span>
+  <span class="fault-title">{title}</span>
   <span class="outlook">
     {#if outlook.mark === undefined}<Icon icon={ChevronRight} size={14} />{:else}<Mark
         kind={outlook.mark}
@@ -68,21 +72,21 @@
   </span>
 {/snippet}
 
-{#snippet group(title: string, groupRows: readonly BreakRow[], hasForecastHeading: boolean)}
+{#snippet group(title: string, groupRows: readonly BreakRow[], { isFirst }: { isFirst: boolean })}
   {#if groupRows.length > 0}
     <DropdownMenu.Group aria-label={title}>
-      <div class="heads" aria-hidden="true">
-        <span>{title}</span>{#if hasForecastHeading}<span>{words.forecast}</span>{/if}
+      <div class="column-headings" aria-hidden="true">
+        <span>{title}</span>{#if isFirst}<span>{words.forecast}</span>{/if}
       </div>
       {#each groupRows as row (row.id)}
-        {@const shared = {
+        {@const itemProps = {
           class: 'menu-item',
           'aria-describedby': `${id}-details`,
           onfocus: () => (highlightedId = row.id),
         }}
         {#if 'items' in row}
           <DropdownMenu.Sub>
-            <DropdownMenu.SubTrigger {...shared}>{@render cells(row)}</DropdownMenu.SubTrigger>
+            <DropdownMenu.SubTrigger {...itemProps}>{@render rowContent(row)}</DropdownMenu.SubTrigger>
             <DropdownMenu.Portal>
               <DropdownMenu.SubContent class="menu" sideOffset={4} collisionPadding={8} aria-label={row.title}>
                 <MenuLines items={row.items} />
@@ -90,15 +94,15 @@
             </DropdownMenu.Portal>
           </DropdownMenu.Sub>
         {:else}
-          <DropdownMenu.Item {...shared} onSelect={() => row.run()}>{@render cells(row)}</DropdownMenu.Item>
+          <DropdownMenu.Item {...itemProps} onSelect={() => row.run()}>{@render rowContent(row)}</DropdownMenu.Item>
         {/if}
       {/each}
     </DropdownMenu.Group>
   {/if}
 {/snippet}
 
-<DropdownMenu.Root bind:open={() => breaks.isOpen, (isOpen) => (isOpen ? breaks.open() : breaks.close())}>
-  <DropdownMenu.Trigger class="menu-button plain" title="{words.name} (B)" disabled={breaks.node === null}>
+<DropdownMenu.Root bind:open={() => breakState.isOpen, (isOpen) => (isOpen ? breakState.open() : breakState.close())}>
+  <DropdownMenu.Trigger class="menu-button plain" title="{words.name} (B)" disabled={breakState.node === null}>
     <Icon icon={Zap} />{words.name}<Icon icon={ChevronDown} size={14} />
   </DropdownMenu.Trigger>
   <DropdownMenu.Portal>
@@ -111,11 +115,11 @@
       {onkeydowncapture}
       onOpenAutoFocus={() => (previouslyFocused ??= document.activeElement)}
       {onCloseAutoFocus}
-      aria-label={labWords.node.breakName(breaks.node ?? '')}
+      aria-label={labWords.node.breakName(breakState.node ?? '')}
     >
-      <div class="head"><b aria-hidden="true">{words.name}</b><BreakNodes {breaks} /></div>
-      {@render group(words.node, rows.node, true)}
-      {@render group(words.links, rows.links, rows.node.length === 0)}
+      <div class="header"><b aria-hidden="true">{words.name}</b><BreakNodes breaks={breakState} /></div>
+      {@render group(words.node, rows.node, { isFirst: true })}
+      {@render group(words.links, rows.links, { isFirst: rows.node.length === 0 })}
       <p class="details" id="{id}-details" aria-hidden="true">
         <Unbroken text={(explainedRow?.details() ?? []).map((sentence) => `${sentence}.`).join(' ')} />
       </p>
@@ -133,7 +137,7 @@
   :global(.menu.break .menu-item) {
     padding: 5px 10px;
   }
-  .head {
+  .header {
     display: flex;
     justify-content: space-between;
     align-items: center;
@@ -142,7 +146,7 @@
     padding: 10px 16px;
     border-bottom: 1px solid var(--line);
   }
-  .heads {
+  .column-headings {
     display: flex;
     justify-content: space-between;
     padding: 12px 10px 4px;
@@ -153,7 +157,7 @@
     padding-top: 2px;
     color: var(--ink-2);
   }
-  .words {
+  .fault-title {
     flex: 1;
   }
   .heads span + span,

@@ -43,8 +43,8 @@ export type BreakRow = {
   readonly title: string;
   readonly icon: LucideIcon;
   /**
-   * The short forecast beside the fault: a status mark and a text. A row that leads to further choices has no mark, and
-   * its text lists those choices.
+   * The short forecast beside the fault: a status mark and a text. For a row that leads to further choices, only a text
+   * that lists them.
    */
   readonly outlook: Pick<FaultOutlook, 'text'> & Partial<FaultOutlook>;
   /** Returns what the fault does and its consequences, as sentences without a full stop. */
@@ -61,10 +61,10 @@ export class BreakState {
 
   constructor(
     private readonly lab: LabState,
-    private readonly tasks: NodeTasks,
-    private readonly drills: DrillTasks,
-    private readonly links: LinkTasks,
-    private readonly disks: DiskTasks,
+    private readonly nodeTasks: NodeTasks,
+    private readonly drillTasks: DrillTasks,
+    private readonly linkTasks: LinkTasks,
+    private readonly diskTasks: DiskTasks,
   ) {}
 
   get isOpen(): boolean {
@@ -125,8 +125,9 @@ export class BreakState {
         icon: icons[kind],
         outlook,
         details: () => [words.means[kind], ...forecastNodeLoss(view, [node.name], isDrill)],
-        // Killing only the server runs as a drill, because only the drill's client knows how to do that.
-        run: () => void (isDrill ? this.drills.confirmAndBegin(kind, node.name) : this.tasks.act(node.name, kind)),
+        // Only a drill can kill just the server.
+        run: () =>
+          void (isDrill ? this.drillTasks.confirmAndBegin(kind, node.name) : this.nodeTasks.act(node.name, kind)),
       };
     });
     return {
@@ -137,22 +138,22 @@ export class BreakState {
 
   /** Lists the faults that the node's state allows, in display order. */
   #listNodeFaults(node: NodeView): readonly NodeFaultKind[] {
-    const allowed = this.tasks.listAllowedActions(node);
+    const allowedActions = this.nodeTasks.listAllowedActions(node);
     return [
-      ...nodeFaultActions.filter((action) => allowed.includes(action)),
-      ...(this.drills.canBreak('process', node.name) ? (['process'] as const) : []),
+      ...nodeFaultActions.filter((action) => allowedActions.includes(action)),
+      ...(this.drillTasks.canBreak('process', node.name) ? (['process'] as const) : []),
     ];
   }
 
   /**
-   * Builds the rows for disk faults. `power` and `wipe` happen once and take the node down, so each has its own row
-   * with the forecast for losing the node. The persistent faults, such as a slow or full disk, share a submenu.
+   * Builds the rows for disk faults. `power` and `wipe` happen once and take the node down, so each has its own row.
+   * The persistent faults, such as a slow or full disk, share a submenu.
    */
   #buildDiskRows(view: LabView, node: NodeView, nodeLossOutlook: FaultOutlook): readonly BreakRow[] {
-    const { disks } = this;
-    const diskFaults = disks.listFaults(view, node);
-    const settingHint = disks.needsSetting ? [words.disk.needsSetting] : [];
-    const createInjector = (kind: DiskFaultChoice) => () => void disks.confirmAndInject(node.name, kind);
+    const { diskTasks } = this;
+    const diskFaults = diskTasks.listFaults(view, node);
+    const settingHint = diskTasks.needsSetting ? [words.disk.needsSetting] : [];
+    const createInjector = (kind: DiskFaultChoice) => () => void diskTasks.confirmAndInject(node.name, kind);
     const buildRow = (kind: 'power' | 'wipe', icon: LucideIcon): BreakRow => ({
       id: kind,
       title: words.asks(words.disk.titles[kind]),
@@ -186,8 +187,8 @@ export class BreakState {
 
   /** Builds the rows that isolate the node, partition the lab, and impair the node's link to one other node. */
   #buildLinkRows(view: LabView, { name: node, auxiliary }: NodeView): readonly BreakRow[] {
-    const others = view.nodes.filter(({ name }) => name !== node);
-    if (others.length === 0) return [];
+    const otherNodes = view.nodes.filter(({ name }) => name !== node);
+    if (otherNodes.length === 0) return [];
     const isolation = { shape: 'isolate', node } as const;
     const isolateRow: BreakRow = {
       id: 'isolate',
@@ -198,10 +199,10 @@ export class BreakState {
         words.isolateMeans,
         ...forecastLinkFaults(view, planPartition(view, isolation).links, 'partition'),
       ],
-      run: () => this.links.openPartitionDialog(isolation),
+      run: () => this.linkTasks.openPartitionDialog(isolation),
     };
     // Isolation separates one member from the other members, so it needs at least two.
-    const canIsolate = auxiliary === undefined && others.some((other) => other.auxiliary === undefined);
+    const canIsolate = auxiliary === undefined && otherNodes.some((other) => other.auxiliary === undefined);
     return [
       ...(canIsolate ? [isolateRow] : []),
       {
@@ -210,11 +211,11 @@ export class BreakState {
         icon: Split,
         outlook: { text: words.partitionKinds },
         details: () => [words.partitionMeans],
-        run: () =>
-          this.links.openPartitionDialog({
-            shape: 'groups',
-            groups: [this.lab.nodes.length > 1 ? [...this.lab.nodes] : [node]],
-          }),
+        run: () => {
+          const selectedNodes = this.lab.nodes;
+          const firstSide = selectedNodes.length > 1 ? [...selectedNodes] : [node];
+          return this.linkTasks.openPartitionDialog({ shape: 'groups', groups: [firstSide] });
+        },
       },
       {
         id: 'link',
@@ -222,7 +223,7 @@ export class BreakState {
         icon: Activity,
         outlook: { text: words.linkKinds },
         details: () => [words.linkMeans],
-        items: others.map(({ name }) => ({ id: name, title: name, run: () => this.links.edit(node, name) })),
+        items: otherNodes.map(({ name }) => ({ id: name, title: name, run: () => this.linkTasks.edit(node, name) })),
       },
     ];
   }

@@ -3,7 +3,10 @@
   import { labWords } from '../words.ts';
   import { formatFaultOffset } from './drill-text.ts';
 
-  /** The time axis in a drill's card, with a mark for the fault and a tick for each write of the canary. */
+  /**
+   * The time axis of a drill, with a mark for the fault and a tick for each write of the canary. All times are in
+   * milliseconds after the fault.
+   */
   interface Props {
     drill: DrillView;
   }
@@ -11,12 +14,13 @@
 
   const words = labWords.drill;
   const ticks = $derived(drill.canary.ticks);
+  const wasFaultInjected = $derived(drill.at !== null);
   /** The axis spans the first to the last write, and at least 1 s before to 2 s after the fault. */
   const fromMs = $derived(Math.min(-1000, ticks[0]?.ms ?? 0));
   const toMs = $derived(Math.max(2000, ticks.at(-1)?.ms ?? 0));
-  const percent = (ms: number): string => `${String(((ms - fromMs) / (toMs - fromMs)) * 100)}%`;
+  const toAxisPosition = (ms: number): string => `${String(((ms - fromMs) / (toMs - fromMs)) * 100)}%`;
   function getTickClass({ ok }: DrillSample): string {
-    if (ok === null) return 'waits';
+    if (ok === null) return 'pending';
     return ok ? 'good' : 'bad';
   }
   const firstWriteMs = $derived(drill.laps.find(({ id }) => id === 'first-write')?.ms ?? null);
@@ -30,12 +34,16 @@
   aria-label={words.ticksLabel(drill.writes.acknowledged, drill.writes.failed)}
   title={words.ticksLabel(drill.writes.acknowledged, drill.writes.failed)}
 >
-  {#if drill.at !== null}<i class="fault" style="left:{percent(0)}"></i>{/if}
-  {#each ticks as tick, index (index)}<i class={getTickClass(tick)} style="left:{percent(tick.ms)}"></i>{/each}
+  {#if wasFaultInjected}<i class="fault" style="left:{toAxisPosition(0)}"></i>{/if}
+  {#each ticks as tick, index (index)}<i class={getTickClass(tick)} style="left:{toAxisPosition(tick.ms)}"></i>{/each}
 </div>
 <p class="t11 dim">
   <span>{formatFaultOffset(fromMs)}</span>
-  {#if firstWriteMs !== null}<span class="end" class:late={overlapsEndLabel} style="left:{percent(firstWriteMs)}">
+  {#if firstWriteMs !== null}<span
+      class="first-write"
+      class:right-aligned={overlapsEndLabel}
+      style="left:{toAxisPosition(firstWriteMs)}"
+    >
       {formatFaultOffset(firstWriteMs)}
     </span>{/if}
   {#if !overlapsEndLabel}<span>{formatFaultOffset(toMs)}</span>{/if}
@@ -58,7 +66,7 @@
     border-radius: 1px;
     background: var(--ink-3);
   }
-  .waits {
+  .pending {
     background: none;
     border: 1px dotted var(--ink-3);
   }
@@ -86,12 +94,12 @@
     margin-top: 2px;
     position: relative;
   }
-  .end {
+  .first-write {
     position: absolute;
     transform: translateX(-50%);
     white-space: nowrap;
   }
-  .late {
+  .right-aligned {
     transform: translateX(-100%);
   }
 </style>

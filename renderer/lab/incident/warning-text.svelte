@@ -8,20 +8,22 @@
   interface Props {
     warning: Warning;
     /** The commands of the repairs that already have a button in the card. */
-    offered: readonly string[];
-    hasAdvice?: boolean;
+    commandsWithButton: readonly string[];
+    showsFix?: boolean;
   }
-  let { warning, offered, hasAdvice = true }: Props = $props();
+  let { warning, commandsWithButton, showsFix = true }: Props = $props();
 
   const lab = getLab();
-  /** Whether commands in the text can be run. They cannot in a past view. */
-  const advice = $derived(lab.past.shownTime === null);
+  /** Commands in the text can only be run in the live view. */
+  const isLive = $derived(lab.past.shownTime === null);
 </script>
 
 <div class="warning" role="note">
-  <p><RichText {advice} {offered} text={warning.message} /></p>
+  <p><RichText isAdvice={isLive} {commandsWithButton} text={warning.message} /></p>
   {#if warning.quote !== undefined}<Quote quote={warning.quote} />{/if}
-  {#if hasAdvice && warning.fix}<p class="sub fix"><RichText {advice} {offered} text={warning.fix} /></p>{/if}
+  {#if showsFix && warning.fix}<p class="sub fix">
+      <RichText isAdvice={isLive} {commandsWithButton} text={warning.fix} />
+    </p>{/if}
 </div>
 
 <style>

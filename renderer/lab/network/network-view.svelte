@@ -17,33 +17,33 @@
   import SearchBox from './search-box.svelte';
   import { networkWords } from './words.ts';
 
-  // The Network view of an OVN lab: a diagram of the logical switches, routers and ports, with a search box. In the
-  // diagram, a box is a switch or router, and a line is a connection between two boxes. The view shows a list instead
-  // if the user prefers that, or if the network is too large or cannot be laid out.
+  // The Network view of an OVN lab: a diagram of the logical switches, routers and ports, with a search box. It shows a
+  // list instead if the user prefers that, or if the network is too large or cannot be laid out.
   const lab = getLab();
-  const network = getNetwork();
+  const networkState = getNetwork();
   const words = networkWords.view;
-  onMount(network.requestNetwork);
+  onMount(networkState.requestNetwork);
 
   let wantsList = $state(false);
-  const shownNetwork = $derived(network.shown);
-  const boxCount = $derived(shownNetwork === null ? 0 : shownNetwork.switches.length + shownNetwork.routers.length);
-  const isTooLarge = $derived(
-    boxCount > maxDiagramSize.boxes || (shownNetwork?.connections.length ?? 0) > maxDiagramSize.lines,
+  const shownNetwork = $derived(networkState.shown);
+  const switchAndRouterCount = $derived(
+    shownNetwork === null ? 0 : shownNetwork.switches.length + shownNetwork.routers.length,
   );
+  const connectionCount = $derived(shownNetwork?.connections.length ?? 0);
+  const isTooLarge = $derived(switchAndRouterCount > maxDiagramSize.boxes || connectionCount > maxDiagramSize.lines);
   const diagram = $derived(
     shownNetwork === null || isTooLarge || wantsList
       ? null
       : buildNetworkDiagram(shownNetwork, {
-          trace: network.isPast ? null : network.trace.current,
-          found: network.searchResults,
+          trace: networkState.isPast ? null : networkState.trace.current,
+          found: networkState.searchResults,
           selected: lab.selectedObjectId,
         }),
   );
-  const diagramLayout = new DiagramLayoutState(network.elk, () => diagram);
+  const diagramLayout = new DiagramLayoutState(networkState.elk, () => diagram);
   $effect(diagramLayout.follow);
 
-  const mustList = $derived(isTooLarge || diagramLayout.failure !== null);
+  const cannotDrawDiagram = $derived(isTooLarge || diagramLayout.failure !== null);
   /** The warnings above the diagram: that a database is unresponsive, and that the network is too large to draw. */
   const warningNotes = $derived.by(() => {
     if (shownNetwork === null) return [];
@@ -54,8 +54,12 @@
     ];
   });
   const noNetworkReason = $derived(
-    network.error?.message ?? (network.isPast ? words.notRecorded : words.noResponseYet),
+    networkState.error?.message ?? (networkState.isPast ? words.notRecorded : words.noResponseYet),
   );
+  const isNetworkUnavailable = $derived(
+    networkState.isPast || networkState.error !== null || lab.liveView?.logical.nb.answers === false,
+  );
+  const hasLabView = $derived(lab.past.noViewReason === '');
   let notesHeightPx = $state(0);
 </script>
 
@@ -63,10 +67,10 @@
   <Button icon={List} name={words.list} aria-pressed={wantsList} onclick={() => (wantsList = !wantsList)} />
 {/snippet}
 
-<!-- If nothing at all was recorded at the selected past time, past-banner.svelte says so instead. -->
+<!-- If nothing was recorded at the selected past time, this stays empty, and past-banner.svelte explains why. -->
 <div class="network" role="group" aria-label={words.name}>
-  {#if lab.past.noViewReason === ''}
-    {#if boxCount > 0}<SearchBox />{/if}
+  {#if hasLabView}
+    {#if switchAndRouterCount > 0}<SearchBox />{/if}
     <div class="notes" role="status" bind:clientHeight={notesHeightPx}>
       {#each warningNotes as note (note)}<p><Mark kind="warn" size={14} />{note}</p>{/each}
       {#if diagramLayout.failure !== null}
@@ -78,26 +82,26 @@
     </div>
     {#if shownNetwork === null}
       <div class="middle">
-        {#if network.isPast || network.error !== null || lab.liveView?.logical.nb.answers === false}
+        {#if isNetworkUnavailable}
           <Empty title={words.unknown} text={noNetworkReason} />
         {:else}<p class="sub">{words.loading}</p>{/if}
       </div>
-    {:else if boxCount === 0}
+    {:else if switchAndRouterCount === 0}
       <div class="middle">
         <Empty title={words.empty} text={words.emptyText(formatFirstSwitchCommand(lab.recipe))} />
       </div>
     {:else}
-      {#if wantsList || mustList}
+      {#if wantsList || cannotDrawDiagram}
         <ObjectList shown={shownNetwork} above={notesHeightPx} />
-        {#if !mustList}<div class="tools">{@render listButton()}</div>{/if}
+        {#if !cannotDrawDiagram}<div class="tools">{@render listButton()}</div>{/if}
       {:else if diagramLayout.picture === null}
         <div class="middle"><p class="sub">{words.arranging}</p></div>
       {:else}
         <SvelteFlowProvider>
-          <Picture picture={diagramLayout.picture} above={notesHeightPx} tools={listButton} />
+          <Picture picture={diagramLayout.picture} coveredTopPx={notesHeightPx} extraButtons={listButton} />
         </SvelteFlowProvider>
       {/if}
-      <Counts shown={shownNetwork} />
+      <Counts network={shownNetwork} />
     {/if}
   {/if}
 </div>

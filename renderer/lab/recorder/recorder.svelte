@@ -25,15 +25,16 @@
   let { drill = null }: Props = $props();
 
   const lab = getLab();
-  const writing = getWriting();
+  const keepWriting = getWriting();
   const words = labWords.recorder;
   const pastWords = labWords.past;
 
-  const lanes = $derived(
-    lab.liveView === null
-      ? []
-      : buildRecorderLanes(lab.events, listLaneSubjects(lab.liveView, lab.events), lab.liveView.saving !== undefined),
-  );
+  const lanes = $derived.by(() => {
+    if (lab.liveView === null) return [];
+    const isSavingSnapshot = lab.liveView.saving !== undefined;
+    return buildRecorderLanes(lab.events, listLaneSubjects(lab.liveView, lab.events), isSavingSnapshot);
+  });
+  const isHiddenByChallenge = $derived(lab.liveView?.concealed);
   const incidentState = getIncident();
   const unnumberedMarks = $derived(buildRecorderMarks(lab.events));
   const marks = $derived(addFaultNumbers(unnumberedMarks, incidentState.incident?.faults ?? []));
@@ -42,35 +43,37 @@
    * The time span to show. A drill is shown on a scale of seconds instead of minutes, so that single writes are
    * visible.
    */
-  const range = $derived(
+  const timeRange = $derived(
     drill === null || drill.at === null
       ? { since: firstEventAt, minSpanMs: 60_000 }
       : { since: drill.at - 1000, minSpanMs: 10_000 },
   );
   /**
-   * The input of the time window. The clock is read once for all parts, because otherwise a bar that is drawn between
-   * two clock ticks would not line up with the marks.
+   * The clock is read once for the whole timeline. Otherwise the lanes and the marks could use different times, and
+   * would not line up.
    */
-  const windowInput = $derived({ present: lab.presentTime, cursor: lab.past.cursor, marks, ...range });
+  const windowInput = $derived({ present: lab.presentTime, cursor: lab.past.cursor, marks, ...timeRange });
   const timeWindow = new RecorderWindow(() => windowInput);
+  const cursorToleranceMs = $derived(timeWindow.spanMs / 150);
   /** The lanes of Keep writing. They are shown while it is on, or while some of its writes are still in the window. */
   const writeLanes = $derived.by(() => {
-    const spans = writing.view?.spans ?? [];
-    if (!writing.isOn && !spans.some(({ to }) => to >= timeWindow.from)) return [];
+    const spans = keepWriting.view?.spans ?? [];
+    if (!keepWriting.isOn && !spans.some(({ to }) => to >= timeWindow.from)) return [];
     return buildWriteLanes(spans, lab.events, timeWindow);
   });
-  /** The events within a few pixels of the cursor, taken as 1/150 of the visible time. */
-  const cursorEvents = $derived(
-    lab.past.cursor === null ? [] : listEventsNear(lab.events, lab.past.cursor, timeWindow.spanMs / 150),
+  /** The events within a few pixels of the cursor. */
+  const eventsAtCursor = $derived(
+    lab.past.cursor === null ? [] : listEventsNear(lab.events, lab.past.cursor, cursorToleranceMs),
   );
   /** Whether there is nothing to show: no writes, and no events but the recorder's own starts and stops. */
-  const isQuiet = $derived(writeLanes.length === 0 && lab.events.every((event) => event.type === 'recorder'));
+  const isEmpty = $derived(writeLanes.length === 0 && lab.events.every((event) => event.type === 'recorder'));
 
   /** Moves the cursor to the previous or next event. After the last event, it returns to the live view. */
-  function step(direction: -1 | 1): void {
+  function stepToEvent(direction: -1 | 1): void {
     const adjacentTime = findAdjacentEventTime(lab.events, lab.past.cursor, direction);
+    const isEventTime = true;
     if (adjacentTime === null) lab.past.returnToLive();
-    else lab.past.seek(adjacentTime, true);
+    else lab.past.seek(adjacentTime, isEventTime);
   }
 </script>
 
@@ -85,26 +88,18 @@
     {#each lanes as lane (lane.id)}<span class="cut lane" title={lane.title}>{lane.title}</span>{/each}
     {#each writeLanes as { title } (title)}<span class="cut lane" {title}>{title}</span>{/each}
     {#if drill !== null}
-      {@const name = labWords.drill.lane(drill.database)}
-      <span class="cut lane" title={name}>{name}</span>
-      {#if drill.path !== null}
-        {@const pings = labWords.drill.pingLane(drill.path.from, drill.path.to)}
-        <span class="cut lane" title={pings}>{pings}</span>
+      {@const canaryLaneTitle = labWords.drill.lane(drill.database)}
+      <span class="cut lane" title={canaryLaneTitle}>{canaryLaneTitle}</span>
+      {@const pingPath = drill.path}
+      {#if pingPath !== null}
+        {@const pingLaneTitle = labWords.drill.pingLane(pingPath.from, pingPath.to)}
+        <span class="cut lane" title={pingLaneTitle}>{pingLaneTitle}</span>
       {/if}
     {/if}
   </div>
-  <Tracks
-    view={timeWindow}
-    {lanes}
-    writes={writeLanes}
-    {drill}
-    {marks}
-    under={cursorEvents}
-    {step}
-    start={firstEventAt}
-  >
-    {#if lab.liveView?.concealed}<p class="empty">{words.concealed}</p>
-    {:else if isQuiet}
+  <Tracks {timeWindow} {lanes} {writeLanes} {drill} {marks} {eventsAtCursor} onStepToEvent={stepToEvent} {firstEventAt}>
+    {#if isHiddenByChallenge}<p class="empty">{words.concealed}</p>
+    {:else if isEmpty}
       <p class="empty">
         {words.noEvents}
         {firstEventAt === null ? words.notStarted : words.startedAt(firstEventAt)}
@@ -117,8 +112,8 @@
   </div>
   {#if lab.past.cursor !== null}<CursorEvents
       at={lab.past.cursor}
-      x={timeWindow.toFraction(lab.past.cursor)}
-      events={cursorEvents}
+      positionFraction={timeWindow.toFraction(lab.past.cursor)}
+      events={eventsAtCursor}
     />{/if}
 </section>
 

@@ -15,8 +15,8 @@ export const uploadWords = {
     none: 'None chosen',
     listing: 'Reading the folders…',
     names: formatNames,
-    size: (files: number, bytes: number) =>
-      `(${formatCountWithNoun(files, 'file')}${bytes < 50_000 ? '' : `, ${formatDiskSize(bytes)}`})`,
+    size: (fileCount: number, bytes: number) =>
+      `(${formatCountWithNoun(fileCount, 'file')}${bytes < 50_000 ? '' : `, ${formatDiskSize(bytes)}`})`,
     chooseFiles: 'Choose files…',
     chooseFolder: 'Choose a folder…',
     folder: 'To folder',
@@ -24,11 +24,11 @@ export const uploadWords = {
     relative: 'The path must begin with /.',
     go: 'Copy',
     replace: 'Replace',
-    exist: (number: number, folder: string) =>
-      `${number === 1 ? 'This name exists' : `${number} of these names exist`} in ${folder}`,
+    exist: (count: number, folder: string) =>
+      `${count === 1 ? 'This name exists' : `${count} of these names exist`} in ${folder}`,
     replacing: 'Nothing was copied yet. Replace overwrites files. A folder keeps the files that only the node has.',
-    progress: (sent: string, all: string) =>
-      `${sent} of ${all}. Nothing changes on the node until everything has arrived.`,
+    progress: (sent: string, total: string) =>
+      `${sent} of ${total}. Nothing changes on the node until everything has arrived.`,
     placing: 'Moving the files to their place…',
     done: (names: readonly string[], folder: string, node: string) =>
       `Copied ${formatNames(names)} to ${folder} on ${node}`,

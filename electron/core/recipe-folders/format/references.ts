@@ -20,12 +20,13 @@ import { recoverQuorumId, upgradeId } from '../../../../shared/model/recipe.ts';
 /** The ids of the actions that Quorate adds to every recipe. */
 const reservedActionIds = [memberActions.add.id, memberActions.remove.id, startServicesId];
 /**
- * The variables that Quorate sets for scripts, whose names a setting must not have. A variable that only the four kinds
- * of script listed here get (`move` is a fault step) is not reserved, because released recipes may have a setting with
- * its name.
+ * The kinds of script whose variables are not reserved, because released recipes may have settings with these names.
+ * `move` is the kind for fault steps.
  */
+const kindsWithUnreservedVariables = ['move', 'file', 'data', 'discard'];
+/** The variables that Quorate sets for scripts. A setting must not have one of these names. */
 const reservedVariables: readonly string[] = Object.entries(variablesByScriptKind).flatMap(([kind, names]) =>
-  ['move', 'file', 'data', 'discard'].includes(kind) ? [] : names,
+  kindsWithUnreservedVariables.includes(kind) ? [] : names,
 );
 
 /**
@@ -35,7 +36,7 @@ const reservedVariables: readonly string[] = Object.entries(variablesByScriptKin
 type CheckReference = (
   path: YamlPath,
   name: string | null,
-  what: 'service' | 'database' | 'action' | 'setting',
+  targetType: 'service' | 'database' | 'action' | 'setting',
   offset?: number,
 ) => void;
 
@@ -50,24 +51,23 @@ export function createReferenceChecker(
     action: actions.map(({ id }) => id),
     setting: settings.map(({ key }) => key),
   };
-  return (path, name, what, offset = 0) => {
-    const knownNames = names[what];
-    if (name === null || knownNames.includes(name) || !findings.wasRead([`${what}s`])) return;
+  return (path, name, targetType, offset = 0) => {
+    const knownNames = names[targetType];
+    if (name === null || knownNames.includes(name) || !findings.wasRead([`${targetType}s`])) return;
     const fix =
       knownNames.length === 0
-        ? `Add it under \`${what}s\`.`
-        : suggestKnownWord(name, knownNames.map(sanitiseInput), `Its ${what}s`);
-    findings.refuse(path, [`The recipe has no ${what} "${sanitiseInput(name)}".`, fix], offset);
+        ? `Add it under \`${targetType}s\`.`
+        : suggestKnownWord(name, knownNames.map(sanitiseInput), `Its ${targetType}s`);
+    findings.refuse(path, [`The recipe has no ${targetType} "${sanitiseInput(name)}".`, fix], offset);
   };
 }
 
 /**
  * Checks that the parts of a parsed `recipe.yaml` are consistent: every name refers to something that exists, and no
- * keys contradict each other.
- * All checks in this file report to `findings`, under a path of YAML keys such as `['nodes', 'max']`:
- * - `findings.refuse(path, [message, fix])` adds a validation error.
- * - `findings.wasRead(path)` is false if that value could not be parsed, and `recipe` only has a placeholder for it.
- *   Checks that depend on such a value are skipped, so that one error does not cause others.
+ * keys contradict each other. `findings.refuse` reports an error, as a message and a fix under a path of YAML keys.
+ *
+ * Where a value could not be parsed, `recipe` has a placeholder. Checks that depend on that value are skipped, so that
+ * one error does not cause others.
  */
 export function checkReferences(recipe: RecipeFile, findings: ValidationFindings): void {
   const { nodes, settings, databases, actions } = recipe;
@@ -79,26 +79,25 @@ export function checkReferences(recipe: RecipeFile, findings: ValidationFindings
         'Change `default`, `min` or `max`.',
       ],
     );
-  // The recipe's own settings can only clash with reserved names, so `takenSettings` is empty.
-  checkSettingNames(settings, ['settings'], [], findings);
+  checkSettingNames(settings, ['settings'], findings);
   if (settings.some(({ key }) => key === 'form'))
     findings.refuse(['settings', 'form'], ['Quorate adds the setting "form" itself.', 'Choose another name.']);
   for (const database of databases) checkDatabase(database, recipe, findings);
   for (const phase of lifecyclePhases) checkSteps(recipe[phase], [phase], settings, recipe, findings);
   for (const action of actions) checkAction(action, recipe, findings);
   for (const { path, steps } of listOperationSteps(recipe)) checkSteps(steps, path, settings, recipe, findings);
-  checkOperations(recipe, findings);
-  checkMembers(recipe, findings);
+  checkKeysThatGenerate(recipe, findings);
+  checkKeysThatNeedJoin(recipe, findings);
   checkCanary(recipe, findings);
   checkUsers(recipe, findings);
   checkPortsAndLogs(recipe, findings);
 }
 
 /**
- * Refuses the name of a new variable (a setting, or the `save` of a step) if it is reserved, or if one of `settings`
- * has it.
+ * Reports an error if the name of a new variable (a setting, or the `save` of a step) is reserved, or is the name of
+ * one of `settings`.
  */
-function refuseTakenName(
+function checkVariableName(
   name: string,
   path: YamlPath,
   settings: readonly Parameter[],
@@ -109,14 +108,14 @@ function refuseTakenName(
   else if (settings.some(({ key }) => key === name)) findings.refuse(path, [`"${name}" is a setting already.`, fix]);
 }
 
-/** Refuses each setting in `parameters` whose name is reserved, or is already used by one of `takenSettings`. */
+/** Reports each of the new settings whose name is reserved, or is the name of one of `existingSettings`. */
 function checkSettingNames(
-  parameters: readonly Parameter[],
+  newSettings: readonly Parameter[],
   path: YamlPath,
-  takenSettings: readonly Parameter[],
   findings: ValidationFindings,
+  existingSettings: readonly Parameter[] = [],
 ): void {
-  for (const { key } of parameters) refuseTakenName(key, [...path, key], takenSettings, findings);
+  for (const { key } of newSettings) checkVariableName(key, [...path, key], existingSettings, findings);
 }
 
 const keysOnlyForKind = {
@@ -125,8 +124,8 @@ const keysOnlyForKind = {
 } as const;
 
 /**
- * Checks one database: it only has the keys of its kind, its references exist, and its failover is either managed or
- * manual.
+ * Checks one database: it only has the keys of its kind, its references exist, and it does not have both a failover
+ * manager (`promotedBy`) and an action for manual promotion (`promote`).
  */
 function checkDatabase(database: FileDatabase, recipe: RecipeFile, findings: ValidationFindings): void {
   const { databases, actions } = recipe;
@@ -146,7 +145,7 @@ function checkDatabase(database: FileDatabase, recipe: RecipeFile, findings: Val
 
   const neededDatabaseId = promotedBy?.needs ?? null;
   checkReference(pathOf('promotedBy', 'needs'), neededDatabaseId, 'database');
-  if (databases.some((one) => one.id === neededDatabaseId && one.kind === 'primary'))
+  if (databases.some((other) => other.id === neededDatabaseId && other.kind === 'primary'))
     findings.refuse(pathOf('promotedBy', 'needs'), [
       `"${neededDatabaseId}" has no quorum that a promotion could need.`,
       'Name a database of the kind `majority`.',
@@ -180,8 +179,10 @@ function checkWriteHold(database: FileDatabase, findings: ValidationFindings): v
   );
 }
 
-/** The values of `on` that each list of steps allows, with the reason. Other lists allow all values. */
-const allowedTargets: Readonly<Record<string, readonly [allowed: readonly FileStep['on'][], why: string]>> = {
+/** For the lists of steps that restrict where a step can run: the allowed values of `on`, and the reason. */
+const allowedOnByStepList: Readonly<
+  Record<string, readonly [allowedValues: readonly FileStep['on'][], reason: string]>
+> = {
   prepare: [['node'], 'there may be no cluster yet'],
   bootstrap: [['node', 'peer', 'leader'], 'each step runs on all founders anyway'],
   forget: [['peer', 'leader', 'others', 'all'], 'the node is gone by then'],
@@ -198,21 +199,21 @@ function checkSteps(
   recipe: RecipeFile,
   findings: ValidationFindings,
 ): void {
-  const [allowed, why] = allowedTargets[path.join('.')] ?? [];
+  const [allowedValues, reason] = allowedOnByStepList[path.join('.')] ?? [];
   const mainDatabase = recipe.databases.length === 0 ? null : getMainDatabase(recipe);
   for (const [index, { on, save }] of steps.entries()) {
     const pathOf = (key: string) => [...path, index, key];
-    if (allowed?.includes(on) === false)
+    if (allowedValues?.includes(on) === false)
       findings.refuse(pathOf('on'), [
-        `A step of \`${path[0]}\` cannot run \`on: ${on}\`: ${why}.`,
-        `Use ${allowed.map((one) => `\`on: ${one}\``).join(' or ')}.`,
+        `A step of \`${path[0]}\` cannot run \`on: ${on}\`: ${reason}.`,
+        `Use ${allowedValues.map((value) => `\`on: ${value}\``).join(' or ')}.`,
       ]);
     else if (on === 'leader' && mainDatabase?.leaderless === true)
       findings.refuse(pathOf('on'), [`The database "${mainDatabase.id}" has no leader.`, 'Use `on: peer`.']);
     const checkError = findCheckStepError(steps, index, path);
     if (checkError !== null) findings.refuse(pathOf('check'), checkError);
     if (save === null) continue;
-    refuseTakenName(save, pathOf('save'), settings, findings);
+    checkVariableName(save, pathOf('save'), settings, findings);
     if (on === 'others' || on === 'all')
       findings.refuse(pathOf('save'), [
         'This step runs on several nodes, so it has no single output.',
@@ -222,8 +223,8 @@ function checkSteps(
 }
 
 /**
- * Returns why a step cannot be a check (`check: true`), or null if it can. Checks run separately from the other steps
- * of their list, and before them.
+ * Returns why a step that has `check: true` must not be a check, or null if the step is valid. Checks run separately
+ * from the other steps of their list, and before them.
  */
 function findCheckStepError(steps: readonly FileStep[], index: number, [listKey]: YamlPath): FindingText | null {
   const step = steps[index];
@@ -247,9 +248,10 @@ function checkAction(action: FileAction, recipe: RecipeFile, findings: Validatio
   const pathOf = (...keys: YamlPath) => ['actions', id, ...keys];
   if (reservedActionIds.includes(id))
     findings.refuse(pathOf(), [`Quorate adds the action "${id}" itself.`, 'Choose another id.']);
-  checkSettingNames(settings, pathOf('settings'), recipe.settings, findings);
+  checkSettingNames(settings, pathOf('settings'), findings, recipe.settings);
   checkSteps(action.steps, pathOf('steps'), [...recipe.settings, ...settings], recipe, findings);
-  createReferenceChecker(recipe, findings)(pathOf('needs'), action.needs, 'database');
+  const checkReference = createReferenceChecker(recipe, findings);
+  checkReference(pathOf('needs'), action.needs, 'database');
   for (const key of ['whichNode', 'repairs'] as const)
     if (action[key] !== null && on === 'lab' && findings.wasRead(pathOf('on')))
       findings.refuse(pathOf(key), [`\`${key}\` is only for actions on a node.`, 'Remove it, or write `on: node`.']);
@@ -263,7 +265,7 @@ function checkAction(action: FileAction, recipe: RecipeFile, findings: Validatio
     findings.wasRead(['databases'])
   )
     findings.refuse(pathOf('repairs'), ['The recipe has no database with a quorum.', 'Remove it.']);
-  const firstWithSameRepair = recipe.actions.find((one) => one.repairs === repairs);
+  const firstWithSameRepair = recipe.actions.find((other) => other.repairs === repairs);
   if (repairs !== null && firstWithSameRepair !== action)
     findings.refuse(pathOf('repairs'), [
       `The action "${sanitiseInput(firstWithSameRepair?.id ?? '')}" is this repair already.`,
@@ -286,11 +288,11 @@ function checkAction(action: FileAction, recipe: RecipeFile, findings: Validatio
  * which the recipe must not define itself. Also, `writtenBy` needs `data`, and `recoverQuorum` needs `join` and a
  * database with a quorum.
  */
-function checkOperations(
+function checkKeysThatGenerate(
   { upgrade, recoverQuorum, databases, actions, settings, join }: RecipeFile,
   findings: ValidationFindings,
 ): void {
-  const additions = [
+  const generatedByKey = [
     { key: 'upgrade', isUsed: upgrade !== null, action: upgradeId, setting: 'version' },
     { key: 'recoverQuorum', isUsed: recoverQuorum !== null, action: recoverQuorumId, setting: null },
     {
@@ -300,10 +302,10 @@ function checkOperations(
       setting: diskFaultsKey,
     },
   ] as const;
-  for (const { key, action, setting } of additions.filter(({ isUsed }) => isUsed)) {
+  for (const { key, action, setting } of generatedByKey.filter(({ isUsed }) => isUsed)) {
     if (action !== null && actions.some(({ id }) => id === action))
       findings.refuse(['actions', action], [`\`${key}\` adds the action "${action}" itself.`, 'Choose another id.']);
-    if (setting !== null && settings.some((one) => one.key === setting))
+    if (setting !== null && settings.some((ownSetting) => ownSetting.key === setting))
       findings.refuse(
         ['settings', setting],
         [`\`${key}\` adds the setting "${setting}" itself.`, 'Choose another name.'],
@@ -321,8 +323,8 @@ function checkOperations(
     findings.refuse(['recoverQuorum'], ['Without `join`, the lab could never get its members back.', 'Add `join`.']);
 }
 
-/** If the recipe has no `join`, refuses what needs it: `founders: first`, `leave` and `forget`. */
-function checkMembers(recipe: RecipeFile, findings: ValidationFindings): void {
+/** If the recipe has no `join`, reports the keys that need it: `founders: first`, `leave` and `forget`. */
+function checkKeysThatNeedJoin(recipe: RecipeFile, findings: ValidationFindings): void {
   if (recipe.join.length > 0 || !findings.wasRead(['join'])) return;
   if (recipe.founders === 'first')
     findings.refuse(
@@ -341,7 +343,8 @@ function checkMembers(recipe: RecipeFile, findings: ValidationFindings): void {
 function checkCanary(recipe: RecipeFile, findings: ValidationFindings): void {
   const { canary, databases } = recipe;
   if (canary === null || databases.length === 0) return;
-  createReferenceChecker(recipe, findings)(['canary', 'database'], canary.database, 'database');
+  const checkReference = createReferenceChecker(recipe, findings);
+  checkReference(['canary', 'database'], canary.database, 'database');
   const canaryDatabase = databases.find(({ id }) => id === canary.database);
   if (canaryDatabase?.service === null && canaryDatabase.kill === null && findings.wasRead(['services']))
     findings.refuse(
@@ -363,7 +366,8 @@ function checkUsers(recipe: RecipeFile, findings: ValidationFindings): void {
   const nonRootScripts = listRecipeScripts(recipe).filter(({ user }) => user !== null);
   // A service needs `other-users`. For any other script, the weaker `become-users` is enough.
   const nonRootService = nonRootScripts.find(({ path }) => path[0] === 'services');
-  const offender = nonRootService ?? (declaresNeed('become-users') ? undefined : nonRootScripts[0]);
+  const unpermittedScript = declaresNeed('become-users') ? undefined : nonRootScripts[0];
+  const offender = nonRootService ?? unpermittedScript;
   if (offender === undefined) return;
   const need = nonRootService === undefined ? 'become-users' : 'other-users';
   findings.refuse(
@@ -381,13 +385,14 @@ function checkUsers(recipe: RecipeFile, findings: ValidationFindings): void {
  */
 function checkPortsAndLogs(recipe: RecipeFile, findings: ValidationFindings): void {
   const { ports, connect, settings, logs, services } = recipe;
-  for (const { port } of ports.filter((one) => one.port > 65535))
+  for (const { port } of ports.filter((entry) => entry.port > 65535))
     findings.refuse(['ports'], [`${port} is not a port.`, 'Use a number up to 65535.']);
   for (const [index, { port }] of connect.entries()) {
     // A port that is not a number is the name of a setting.
     if (typeof port === 'number') continue;
     const path = ['connect', index, 'port'];
-    createReferenceChecker(recipe, findings)(path, port, 'setting');
+    const checkReference = createReferenceChecker(recipe, findings);
+    checkReference(path, port, 'setting');
     if (settings.some(({ key, type }) => key === port && type !== 'integer'))
       findings.refuse(path, [`The setting "${port}" is not a number.`, 'Give it `type: integer`.']);
   }

@@ -5,7 +5,7 @@ import { textListShape, titleShape, userKey, withRoleWords } from './common-keys
 import type { FileStep } from './recipe-file.ts';
 import { variableNameShape } from './settings.ts';
 
-const step: YamlShape<FileStep> = section(
+const stepShape: YamlShape<FileStep> = section(
   'a step',
   {
     title: required(titleShape, 'What the step does, e.g. `Add a learner`.'),
@@ -46,9 +46,6 @@ const step: YamlShape<FileStep> = section(
   },
 );
 
-/**
- * The schema of a list of steps in `recipe.yaml`, such as `bootstrap` or the `steps` of an action.
- * @param least pass 1 if the list must not be empty
- */
-export const stepListShape = (least?: 1): YamlShape<readonly FileStep[]> =>
-  listShape(step, 'a list of steps', { max: 40, ...(least && { min: least }) });
+/** The shape of a list of steps in `recipe.yaml`, such as `bootstrap` or the `steps` of an action. */
+export const stepListShape = (minSteps?: 1): YamlShape<readonly FileStep[]> =>
+  listShape(stepShape, 'a list of steps', { max: 40, ...(minSteps === undefined ? {} : { min: minSteps }) });

@@ -16,9 +16,6 @@ import type { LabImages, NodeImage } from '../node-images.ts';
  * What is left of a lab whose missing containers are to be recreated from the data in their volumes. Containers can be
  * missing because an upgrade was interrupted between removing one and creating its successor, or because a user removed
  * them.
- *
- * In this file, the *usual* image or version is the one that the lab was deployed with (`images.defaultImage`), and the
- * *next* one is that of its upgrade (`images.upgradeImage`). A container in the state `created` has never run.
  */
 export interface LabRemains {
   readonly recipe: Pick<Recipe, 'deploy' | 'upgrade'>;
@@ -35,28 +32,26 @@ export interface LabRemains {
 /** `LabRemains` before any node has been queried for the membership. */
 type UnqueriedRemains = Omit<LabRemains, 'members'> & Partial<Pick<LabRemains, 'members'>>;
 
-/** A container that has never run, and its specification. */
-interface NewNode {
+/** A container that has never run (state `created`), and its specification. */
+interface UnstartedContainer {
   readonly node: string;
   readonly spec: NodeSpec;
   readonly id: string;
 }
 
-/**
- * Lists the containers to create on top of the existing data:
- * - Nodes that the cluster no longer lists are left out: their removal was interrupted before it deleted the data.
- * - If no node responds, the membership is unknown, and only the containers of an interrupted upgrade are created.
- * - If no container has ever run, an earlier recreation was interrupted, and all missing containers are created.
- */
+/** Lists the missing containers that should be created on top of their existing data. */
 export function listNodesToRecreate(remains: UnqueriedRemains): readonly NodeSpec[] {
   const { request, found, volumes, images, members } = remains;
   const existingNodes = new Set(found.nodes.map(({ node }) => node));
   const hasAnyNodeRun = found.nodes.some(({ state }) => state !== 'created');
   const isUpgrading = images.upgradedNodes.length > 0;
-  if (hasAnyNodeRun && members === null && !isUpgrading) return [];
-  const specs = listPossibleNodes(remains);
+  const isMembershipUnknown = hasAnyNodeRun && members === null;
+  // A missing node may have been removed on purpose, unless an upgrade was replacing it.
+  if (isMembershipUnknown && !isUpgrading) return [];
+  const specs = listPossibleSpecs(remains);
   const hasMemberList = hasAnyNodeRun && (members ?? []).length > 0;
-  // Without a list of members, every node counts as a member.
+  // Without a list of members, every node counts as a member. With one, a node that is not listed was being removed,
+  // and its data was not deleted yet.
   const isMember = (node: string) => !hasMemberList || members?.includes(node) === true;
   const specsWithData = specs.filter(
     ({ node, volumes: nodeVolumes = [] }) =>
@@ -71,10 +66,8 @@ export function listNodesToRecreate(remains: UnqueriedRemains): readonly NodeSpe
   return [...new Set([...specsWithoutData, ...specsWithData])];
 }
 
-/**
- * Lists the specification of every node that the lab could have. Labels and volumes tell which of them it really had.
- */
-function listPossibleNodes({ recipe, request, subnets, images }: UnqueriedRemains): readonly NodeSpec[] {
+/** Lists the specification of every node that the lab could have, including nodes that were added after the deploy. */
+function listPossibleSpecs({ recipe, request, subnets, images }: UnqueriedRemains): readonly NodeSpec[] {
   const plan = recipe.deploy({
     ...emptyLab,
     request: { ...request, nodes: Math.max(request.nodes, nodeLimits.usual) },
@@ -89,7 +82,7 @@ function listPossibleNodes({ recipe, request, subnets, images }: UnqueriedRemain
   );
 }
 
-/** Marks a container, also in its labels, as one that takes over the volumes of an earlier container. */
+/** Marks a container, also in its labels, as one that reuses the volumes of an earlier container. */
 const withExistingData = (spec: NodeSpec): NodeSpec => ({
   ...spec,
   takesOver: true,
@@ -97,31 +90,34 @@ const withExistingData = (spec: NodeSpec): NodeSpec => ({
 });
 
 /**
- * Lists the existing containers of the usual version that have never run. They must be replaced if the next version has
- * already used their data.
+ * Lists the existing containers of the default image that have never run. They must be replaced if the upgraded version
+ * has already used their data.
  */
-function listUnstartedNodes(remains: UnqueriedRemains): readonly NewNode[] {
+function listUnstartedDefaultContainers(remains: UnqueriedRemains): readonly UnstartedContainer[] {
   const { found, images } = remains;
   const nodes = found.nodes.filter(({ node, state }) => state === 'created' && !images.upgradedNodes.includes(node));
   if (images.upgradeImage === null || nodes.length === 0) return [];
-  const specs = listPossibleNodes(remains);
+  const specs = listPossibleSpecs(remains);
   return nodes.flatMap(({ node, id }) =>
     specs.filter((spec) => spec.node === node).map((spec) => ({ node, spec, id })),
   );
 }
 
 /** Lists the containers that an interrupted recreation has created but not started. */
-const listRecreatedNodes = ({ found }: UnqueriedRemains) =>
+const listRecreatedContainers = ({ found }: UnqueriedRemains) =>
   found.nodes.filter(({ state, labels }) => state === 'created' && labels[labelKeys.again] !== undefined);
 
 /** Whether {@link recreateNodes} might have something to do. Queries no node. */
 export const needsRecreation = (remains: UnqueriedRemains): boolean =>
-  listNodesToRecreate(remains).length + listUnstartedNodes(remains).length + listRecreatedNodes(remains).length > 0;
+  listNodesToRecreate(remains).length +
+    listUnstartedDefaultContainers(remains).length +
+    listRecreatedContainers(remains).length >
+  0;
 
 /**
  * Creates and starts the missing containers, so that the nodes can report what their data contains. The steps:
- * 1. Create the missing containers from the usual image, which the lab was deployed with.
- * 2. Replace the containers whose data needs the next version with containers of the upgrade's image.
+ * 1. Create the missing containers from the default image, which the lab was deployed with.
+ * 2. Replace the containers whose data the upgraded version has used with containers of the upgrade image.
  * 3. Start all new containers, including those of an interrupted recreation.
  *
  * If step 1 or 2 fails, the created containers are removed again, because their version could be older than their data.
@@ -131,98 +127,99 @@ export async function recreateNodes(
   remains: LabRemains,
 ): Promise<void> {
   const missingSpecs = listNodesToRecreate(remains);
-  const unstartedNodes = listUnstartedNodes(remains);
-  const idsToStart = new Set(listRecreatedNodes(remains).map(({ id }) => id));
-  if (missingSpecs.length + unstartedNodes.length + idsToStart.size === 0) return;
-  const { signal } = new AbortController();
-  let createdNodes: readonly NewNode[] = [];
+  const unstartedContainers = listUnstartedDefaultContainers(remains);
+  const idsToStart = new Set(listRecreatedContainers(remains).map(({ id }) => id));
+  if (missingSpecs.length + unstartedContainers.length + idsToStart.size === 0) return;
+  const { signal: neverAborted } = new AbortController();
+  let createdContainers: readonly UnstartedContainer[] = [];
   const createContainers = async ({ folder, tag }: NodeImage, specs: readonly NodeSpec[]) => {
     if (specs.length === 0) return;
-    await prepareImage({ engine, images }, { image: folder, vm: specs[0]?.vm }, () => undefined, signal);
+    await prepareImage({ engine, images }, { image: folder, vm: specs[0]?.vm }, () => undefined, neverAborted);
     const creations = specs.map(async (spec) => {
-      const id = await engine.nodes.create({ ...spec, image: tag }, signal);
-      createdNodes = [...createdNodes, { node: spec.node, spec, id }];
+      const id = await engine.nodes.create({ ...spec, image: tag }, neverAborted);
+      createdContainers = [...createdContainers, { node: spec.node, spec, id }];
     });
-    const failedCreation = (await Promise.allSettled(creations)).find((one) => one.status === 'rejected');
+    const failedCreation = (await Promise.allSettled(creations)).find((result) => result.status === 'rejected');
     if (failedCreation !== undefined) throw failedCreation.reason;
   };
-  const removeContainers = async (nodes: readonly NewNode[]) => {
+  const removeContainers = async (nodes: readonly UnstartedContainer[]) => {
     await Promise.all(nodes.map(({ id }) => engine.nodes.remove(id, { keepVolumes: true })));
-    createdNodes = createdNodes.filter((one) => !nodes.includes(one));
+    createdContainers = createdContainers.filter((created) => !nodes.includes(created));
     for (const { id } of nodes) idsToStart.delete(id);
   };
-  const { defaultImage: usualImage, upgradeImage: nextImage } = remains.images;
+  const { defaultImage, upgradeImage: upgradeImage } = remains.images;
   try {
     // Create all containers before starting any: once one has run, missing ones count as deliberately removed.
-    await createContainers(usualImage, missingSpecs);
-    // Whether a node needs the next version can only be read from its container. Replace those that do.
-    const withNewerData =
-      nextImage === null ? [] : await findNodesWithNewerData(engine, remains, [...unstartedNodes, ...createdNodes]);
-    if (nextImage !== null && withNewerData.length > 0) {
-      await removeContainers(withNewerData);
+    await createContainers(defaultImage, missingSpecs);
+    // Whether a node needs the upgrade image can only be read from its container. Replace those that do.
+    const outdatedContainers =
+      upgradeImage === null
+        ? []
+        : await findContainersWithUpgradedData(engine, remains, [...unstartedContainers, ...createdContainers]);
+    if (upgradeImage !== null && outdatedContainers.length > 0) {
+      await removeContainers(outdatedContainers);
       await createContainers(
-        nextImage,
-        withNewerData.map(({ spec }) => spec),
+        upgradeImage,
+        outdatedContainers.map(({ spec }) => spec),
       );
     }
   } catch (error) {
     // Report the original error. The next attempt will find any containers that could not be removed.
-    await removeContainers(createdNodes).catch(() => undefined);
+    await removeContainers(createdContainers).catch(() => undefined);
     throw error;
   }
-  await Promise.all([...idsToStart, ...createdNodes.map(({ id }) => id)].map((id) => engine.nodes.start(id)));
+  await Promise.all([...idsToStart, ...createdContainers.map(({ id }) => id)].map((id) => engine.nodes.start(id)));
 }
 
 /**
- * Finds the containers that need the product's next version, because that version has used their data and the older one
- * might not be able to read it. There are two signs:
- * - The recipe's `trace` file, which can be read before a container is started, contains the text that the next version
- *   writes.
- * - All other nodes have the next version, so this node was the last one, and its upgrade was interrupted.
+ * Finds the containers whose data the upgraded version has used, so that the older version might not be able to read
+ * it. Either of two signs is enough:
+ * - The recipe names a marker (a file and a text) that the upgraded version writes, and the container has it.
+ * - All other nodes are upgraded, so this node was the last one, and its upgrade was interrupted.
  */
-async function findNodesWithNewerData(
+async function findContainersWithUpgradedData(
   engine: Pick<Engine, 'copyFrom'>,
   { recipe, found, images }: Pick<LabRemains, 'recipe' | 'found' | 'images'>,
-  nodes: readonly NewNode[],
-): Promise<readonly NewNode[]> {
-  const trace = recipe.upgrade?.trace;
-  // If the recipe has a `trace` file, the version of each of `nodes` is unknown until `readTrace` has read that file
-  // from its container. In all other cases, the container's image gives the version.
+  nodes: readonly UnstartedContainer[],
+): Promise<readonly UnstartedContainer[]> {
+  const marker = recipe.upgrade?.trace;
+  // A container's image gives its version. But if the recipe has a marker, the version of each of `nodes` is unknown
+  // until its marker file has been read.
   const isVersionKnown = ({ node }: { readonly node: string }) =>
-    trace === undefined || !nodes.some((one) => one.node === node);
-  const withKnownVersion = new Set(found.nodes.filter(isVersionKnown).map(({ node }) => node));
-  const nodesOnNextVersion = new Set(images.upgradedNodes);
-  const readTrace = async ({ node, id }: NewNode) => {
-    const content = trace === undefined ? null : await engine.copyFrom(id, trace.file);
-    if (trace === undefined || content === null) return;
-    withKnownVersion.add(node);
-    if (Buffer.from(content).includes(trace.text)) nodesOnNextVersion.add(node);
+    marker === undefined || !nodes.some((candidate) => candidate.node === node);
+  const nodesWithKnownVersion = new Set(found.nodes.filter(isVersionKnown).map(({ node }) => node));
+  const upgradedNodes = new Set(images.upgradedNodes);
+  const readMarker = async ({ node, id }: UnstartedContainer) => {
+    const content = marker === undefined ? null : await engine.copyFrom(id, marker.file);
+    if (marker === undefined || content === null) return;
+    nodesWithKnownVersion.add(node);
+    if (Buffer.from(content).includes(marker.text)) upgradedNodes.add(node);
   };
-  await Promise.all(nodes.map(readTrace));
+  await Promise.all(nodes.map(readMarker));
   return nodes.filter(({ node }) => {
-    const others = [...withKnownVersion].filter((other) => other !== node);
-    const areAllOthersUpgraded = others.length > 0 && others.every((other) => nodesOnNextVersion.has(other));
-    return nodesOnNextVersion.has(node) || areAllOthersUpgraded;
+    const others = [...nodesWithKnownVersion].filter((other) => other !== node);
+    const areAllOthersUpgraded = others.length > 0 && others.every((other) => upgradedNodes.has(other));
+    return upgradedNodes.has(node) || areAllOthersUpgraded;
   });
 }
 
 /**
  * Changes a deploy plan so that new containers use the volumes that already exist, instead of creating empty ones.
- * @param reused the names of the volumes that earlier plans of the same run have reused; this call adds its own. After
- *   a failed attempt the containers of these volumes may exist, but a retry must still not empty them
+ * @param reusedVolumes the volumes that earlier attempts of the same run have reused; this call adds its own. A retry
+ *   must not empty them, even if their containers exist by then
  */
 export function reuseVolumes(
   steps: readonly Step[],
   { found, volumes }: Pick<LabInventory, 'found' | 'volumes'>,
-  reused: Set<string>,
+  reusedVolumes: Set<string>,
 ): readonly Step[] {
   const existingNodes = new Set(found.nodes.map(({ node }) => node));
   const reuse = (spec: NodeSpec): NodeSpec => {
     const volumeNames = (spec.volumes ?? []).map(({ name }) => name);
     const isNewContainer = !existingNodes.has(spec.node);
     const existingVolumes = volumeNames.filter((name) => volumes.includes(name));
-    if (isNewContainer) for (const name of existingVolumes) reused.add(name);
-    return volumeNames.some((name) => reused.has(name)) ? withExistingData(spec) : spec;
+    if (isNewContainer) for (const name of existingVolumes) reusedVolumes.add(name);
+    return volumeNames.some((name) => reusedVolumes.has(name)) ? withExistingData(spec) : spec;
   };
   return steps.map((step) => (step.kind === 'nodes' ? { ...step, nodes: step.nodes.map(reuse) } : step));
 }

@@ -35,13 +35,11 @@ const isUp = ({ State: { Status: status } }: NodeFacts): boolean => status === '
 /**
  * Checks whether a sidecar's faults are current. A node gets a new network namespace at each start, so a sidecar from
  * before that start has no effect.
- * A placeholder sidecar is never started, and only stores the faults of a node that is not running. It is current if
- * the node is down and has not started since the placeholder was created.
- * Any other sidecar is current if it is up and was started after the node.
- * @param node null while the node has no container, i.e. while it is being recreated
+ * @param node null while the node is being recreated, or is unreachable
  */
 export function isSidecarCurrent(sidecar: ContainerFacts, node: NodeFacts | null): boolean {
   const isAfterNodeStart = (time: string) => node === null || Date.parse(time) >= Date.parse(node.State.StartedAt);
+  // A placeholder is never started. It only stores the faults of a node that is not running.
   const isPlaceholder = sidecar.HostConfig.NetworkMode === 'none';
   if (isPlaceholder) return (node === null || !isUp(node)) && isAfterNodeStart(sidecar.Created);
   return node !== null && isUp(sidecar) && isAfterNodeStart(sidecar.State.StartedAt);
@@ -56,8 +54,9 @@ async function inspectContainer(api: DockerApi, id: string): Promise<ContainerIn
 }
 
 /**
- * Returns a node's status and start time. The listing has the start time only for running nodes, so others are
- * inspected. An unreachable node is skipped, because the engine would hang on it and hide all labs.
+ * Returns a node's status and start time, or null if the node has no container or is unreachable. Inspecting an
+ * unreachable node would hang. The engine's list has the start time (`since`) only for running nodes, so the others are
+ * inspected.
  */
 async function getNodeFacts(api: DockerApi, node: FoundNode | undefined): Promise<NodeFacts | null> {
   if (node === undefined || node.state === 'unreachable') return null;
@@ -65,10 +64,7 @@ async function getNodeFacts(api: DockerApi, node: FoundNode | undefined): Promis
   return { State: { Status: node.state, StartedAt: new Date(node.since).toISOString() } };
 }
 
-/**
- * Returns each node's link faults, from its newest current sidecar, which supersedes any older one. Makes no request if
- * there are no sidecars.
- */
+/** Returns each node's link faults, from its newest current sidecar. */
 export async function readSidecarFaults(
   api: DockerApi,
   sidecars: readonly ListedSidecar[],
@@ -76,10 +72,13 @@ export async function readSidecarFaults(
 ): Promise<readonly SidecarFaults[]> {
   const readFaultsIfCurrent = async (sidecar: ListedSidecar) => {
     const listedNode = nodes.find(({ lab, node }) => lab === sidecar.lab && node === sidecar.node);
-    const [container, node] = await Promise.all([inspectContainer(api, sidecar.id), getNodeFacts(api, listedNode)]);
+    const [sidecarContainer, nodeFacts] = await Promise.all([
+      inspectContainer(api, sidecar.id),
+      getNodeFacts(api, listedNode),
+    ]);
     const links = parseStoredLinks(sidecar.labels[labelKeys.links]);
-    if (container === null || links === null || !isSidecarCurrent(container, node)) return [];
-    return [{ sidecar, image: container.Config.Image, links, createdAt: Date.parse(container.Created) }];
+    if (sidecarContainer === null || links === null || !isSidecarCurrent(sidecarContainer, nodeFacts)) return [];
+    return [{ sidecar, image: sidecarContainer.Config.Image, links, createdAt: Date.parse(sidecarContainer.Created) }];
   };
   const currentFaults = (await Promise.all(sidecars.filter(isLinkSidecar).map(readFaultsIfCurrent))).flat();
   const oldestFirst = currentFaults.toSorted((a, b) => a.createdAt - b.createdAt);

@@ -11,7 +11,7 @@ import { savedFiles, type SavedNodes } from './saved-nodes.ts';
 import { chooseMachineHardware, type StoredNode } from './stored-node.ts';
 import type { MachineVolumes } from './volumes.ts';
 
-const folder = 'nodes';
+const nodesFolder = 'nodes';
 
 export interface MachineNodesDependencies extends MachineNodeDependencies {
   readonly volumes: MachineVolumes;
@@ -27,31 +27,33 @@ export interface MachineNodesDependencies extends MachineNodeDependencies {
  * loads them from disk at startup.
  */
 export class MachineNodes {
-  readonly #all = new Map<string, MachineNode>();
+  readonly #nodesById = new Map<string, MachineNode>();
   /** The nodes that are being created, by name. The value is null until the node's description is known. */
   readonly #beingCreated = new Map<string, StoredNode | null>();
 
   constructor(private readonly deps: MachineNodesDependencies) {}
 
   async open(): Promise<void> {
-    await mkdir(folder, { recursive: true });
-    for (const name of await readdir(folder)) {
+    await mkdir(nodesFolder, { recursive: true });
+    for (const name of await readdir(nodesFolder)) {
       // A folder ending in `.next` was still being built when this process was killed.
-      const stored = name.endsWith('.next') ? null : await readMachineJson<StoredNode>(`${folder}/${name}/node.json`);
-      if (stored === null) await removeUnfinishedFolder(`${folder}/${name}`);
-      else this.#all.set(stored.id, new MachineNode(this.deps, stored));
+      const stored = name.endsWith('.next')
+        ? null
+        : await readMachineJson<StoredNode>(`${nodesFolder}/${name}/node.json`);
+      if (stored === null) await removeUnfinishedFolder(`${nodesFolder}/${name}`);
+      else this.#nodesById.set(stored.id, new MachineNode(this.deps, stored));
     }
-    await Promise.all([...this.#all.values()].map((node) => node.open()));
+    await Promise.all([...this.#nodesById.values()].map((node) => node.open()));
   }
 
   get all(): readonly MachineNode[] {
-    return [...this.#all.values()];
+    return [...this.#nodesById.values()];
   }
 
-  /** Returns a node. @param name its id or name @throws OwnerApiError 404 */
-  require(name: string): MachineNode {
-    const node = this.#all.get(name) ?? this.all.find(({ stored }) => stored.name === name);
-    if (node === undefined) throw new OwnerApiError(404, `No such container: ${name}`);
+  /** Returns a node. @throws OwnerApiError 404 */
+  require(idOrName: string): MachineNode {
+    const node = this.#nodesById.get(idOrName) ?? this.all.find(({ stored }) => stored.name === idOrName);
+    if (node === undefined) throw new OwnerApiError(404, `No such container: ${idOrName}`);
     return node;
   }
 
@@ -67,7 +69,7 @@ export class MachineNodes {
     try {
       const stored = await this.#createFolder(name, body);
       const node = new MachineNode(this.deps, stored);
-      this.#all.set(stored.id, node);
+      this.#nodesById.set(stored.id, node);
       for (const [network, { IPAMConfig }] of endpoints) await node.connect(network, IPAMConfig?.IPv4Address ?? '');
       events.send({ type: 'container', action: 'create', id: stored.id, attributes: { ...stored.labels, name } });
       return node;
@@ -79,39 +81,39 @@ export class MachineNodes {
   async remove(name: string): Promise<void> {
     const node = this.require(name);
     await node.remove();
-    this.#all.delete(node.id);
+    this.#nodesById.delete(node.id);
   }
 
   /** Lists the nodes of a lab that have never started, including those that are being created. */
   #listUnstarted(lab: string | undefined): readonly StoredNode[] {
-    const created = this.all.flatMap(({ status, stored }) => (status === 'created' ? stored : []));
+    const neverStarted = this.all.filter(({ status }) => status === 'created').map(({ stored }) => stored);
     const beingCreated = [...this.#beingCreated.values()].filter((stored) => stored !== null);
-    return [...created, ...beingCreated].filter(({ labels }) => labels[labelKeys.lab] === lab);
+    return [...neverStarted, ...beingCreated].filter(({ labels }) => labels[labelKeys.lab] === lab);
   }
 
   /**
-   * Creates the folder of a node, after checking that the node fits into memory. `body.Image` names either an image or
-   * a saved node (a snapshot) to restore. The folder gets the boot kit, the root disk, any saved memory and
-   * `node.json`, and each volume gets a disk. The folder is built under a temporary name, so it appears only when
+   * Creates the folder of a node, after checking that the node fits into memory. `body.Image` names either an image, or
+   * a saved node (from a snapshot) to restore. The folder is built under a temporary name, so it appears only when
    * complete.
    */
   async #createFolder(name: string, body: NodeBody): Promise<StoredNode> {
     const { volumes, saved, kit, imageFolder, accelerator } = this.deps;
     const restoreSource = saved.find(body.Image);
     const imageDiskFolder = imageFolder(body.Image);
-    const config = restoreSource === null ? await readMachineJson<ImageConfig>(`${imageDiskFolder}/config.json`) : null;
-    if (restoreSource === null && config === null) throw new OwnerApiError(404, `No such image: ${body.Image}`);
+    const imageConfig =
+      restoreSource === null ? await readMachineJson<ImageConfig>(`${imageDiskFolder}/config.json`) : null;
+    if (restoreSource === null && imageConfig === null) throw new OwnerApiError(404, `No such image: ${body.Image}`);
     const stored =
       restoreSource === null
         ? buildStoredNode(name, body, {
-            config: config ?? {},
+            config: imageConfig ?? {},
             hardware: await chooseMachineHardware(await accelerator()),
           })
         : buildStoredNode(name, body, { saved: restoreSource.saved.node, labels: restoreSource.saved.labels });
     this.#beingCreated.set(name, stored);
     const unstartedLabNodes = this.#listUnstarted(stored.labels[labelKeys.lab]);
     await assertMachinesFitInMemory(unstartedLabNodes, this.all, await accelerator());
-    const buildFolder = `${folder}/${stored.id}.next`;
+    const buildFolder = `${nodesFolder}/${stored.id}.next`;
     try {
       await mkdir(buildFolder, { mode: 0o700 });
       const kitSource = restoreSource === null ? kit : `${restoreSource.folder}/${savedFiles.kit}`;
@@ -131,7 +133,7 @@ export class MachineNodes {
         if (await fileExists(savedMemory)) await linkOrCopyFile(savedMemory, `${buildFolder}/${machineFiles.memory}`);
       }
       await writeMachineJson(`${buildFolder}/node.json`, stored);
-      await rename(buildFolder, `${folder}/${stored.id}`);
+      await rename(buildFolder, `${nodesFolder}/${stored.id}`);
       return stored;
     } catch (error) {
       await rm(buildFolder, { recursive: true, force: true });

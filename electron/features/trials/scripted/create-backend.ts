@@ -12,7 +12,7 @@ import { withFailedStep, type RecipeTestBackend, type ScriptCall } from './backe
 
 /**
  * Creates the backend with which a recipe test runs the recipe's scripts on real engines.
- * @param file the recipe folder's file; null for a built-in recipe
+ * @param file the parsed `recipe.yaml` of a recipe folder; null for a built-in recipe
  */
 export function createRecipeTestBackend(
   file: RecipeFile | null,
@@ -25,59 +25,64 @@ export function createRecipeTestBackend(
     client,
     engine,
     openTrials,
-    runScript: (view, node, script, limits) => {
-      const id = view.nodes.find(({ name }) => name === node)?.id;
-      if (id === undefined) return Promise.reject(new LabError('node/not-running', `${node} does not exist.`));
+    runScript: (view, node, script, execOptions) => {
+      const containerId = view.nodes.find(({ name }) => name === node)?.id;
+      if (containerId === undefined) return Promise.reject(new LabError('node/not-running', `${node} does not exist.`));
       const environment = { ...getScriptVariables(file, view, node, script), ...script.values };
-      return engine.exec(id, buildScriptArgv(script.text, script.user, limits.timeout), { ...limits, environment });
+      return engine.exec(containerId, buildScriptArgv(script.text, script.user, execOptions.timeout), {
+        ...execOptions,
+        environment,
+      });
     },
     leave: async (view, node, signal) => {
       if (file === null) throw new LabError('internal', 'Only a folder has the steps of leave.');
-      await leave(file, await engine.getForLab(view.name), { view, node }, signal);
+      await runLeaveSteps(file, await engine.getForLab(view.name), { view, node }, signal);
     },
   };
 }
 
-/**
- * Returns the variables that a script gets in addition to its node's environment. For a recipe folder, they depend on
- * the script's `kind`: none for `node`, the members for `client`, and also the leader for `step`.
- */
+/** Returns the variables that a script gets in addition to its node's environment. */
 function getScriptVariables(
   file: RecipeFile | null,
   view: LabView,
   node: string,
   { kind }: ScriptCall,
 ): Record<string, string> {
-  const getAddress = (name: string | null) => view.nodes.find((one) => one.name === name)?.addresses[0]?.address ?? '';
-  const withAddresses = (names: readonly string[]) => buildMemberVariables(names.map((one) => [one, getAddress(one)]));
-  if (file === null) {
-    // The nodes of a recipe folder have `node` and `address` in their environment. Those of a built-in recipe do not.
+  const getAddress = (nodeName: string | null) =>
+    view.nodes.find(({ name }) => name === nodeName)?.addresses[0]?.address ?? '';
+  const describeMembers = (names: readonly string[]) =>
+    buildMemberVariables(names.map((name) => [name, getAddress(name)]));
+  const isBuiltInRecipe = file === null;
+  if (isBuiltInRecipe) {
+    // Unlike the nodes of a recipe folder, these do not have `node` and `address` in their environment.
     const memberNames = view.nodes.filter(({ auxiliary }) => auxiliary === undefined).map(({ name }) => name);
-    return { node, address: getAddress(node), ...withAddresses(memberNames) };
+    return { node, address: getAddress(node), ...describeMembers(memberNames) };
   }
   if (kind === 'node') return {};
-  const { all, leader } = getStepMembers(file, view);
-  const values = withAddresses(all);
-  return kind === 'client' ? values : { ...values, leader: leader ?? '', leaderAddress: getAddress(leader) };
+  const { all: members, leader } = getStepMembers(file, view);
+  const memberVariables = describeMembers(members);
+  return kind === 'client'
+    ? memberVariables
+    : { ...memberVariables, leader: leader ?? '', leaderAddress: getAddress(leader) };
 }
 
 /**
- * Runs the recipe's `leave` steps for a node without removing it. No RPC call runs only this part of a removal, so the
- * steps are executed here. They are all commands, so they need no images and no waits.
+ * Runs the recipe's `leave` steps, which take a node out of the cluster, but does not remove the node. No RPC call does
+ * only that, so the steps are executed here. They are all commands, so they need no images and no waits.
  */
-async function leave(
+async function runLeaveSteps(
   file: RecipeFile,
   engine: Awaited<ReturnType<Engines['getForLab']>>,
   { view, node }: { readonly view: LabView; readonly node: string },
   signal: AbortSignal,
 ): Promise<void> {
-  const found = await engine.list(view.name);
-  const subnets = deriveLabSubnets(found, [folderLabNetwork.role]);
+  const resources = await engine.list(view.name);
+  const subnets = deriveLabSubnets(resources, [folderLabNetwork.role]);
   if (subnets === null) throw new LabError('engine/not-found', `The network of ${view.name} is missing.`);
   const steps = planRecipeLeaveSteps(file, {
     request: view.request,
     subnets,
-    found,
+    found: resources,
     view,
     image: '',
     node,
@@ -88,7 +93,7 @@ async function leave(
     Promise.reject(new LabError('internal', 'The steps of leave need no image and no wait.'));
   const deps = { engine, images: { ensure: rejectAsUnneeded }, labs: { waitFor: rejectAsUnneeded } };
   try {
-    await executeSteps(record, deps, { signal, found, changed: () => undefined });
+    await executeSteps(record, deps, { signal, found: resources, changed: () => undefined });
   } catch (error) {
     throw withFailedStep(error, record.views());
   }

@@ -20,15 +20,15 @@ export class WriteSpans {
   }
 
   /** Adds a write, which must not be older than the last one in its lane. */
-  add(lane: number, kind: WriteSpan['kind'], at: Millis): void {
+  add(lane: number, outcome: WriteSpan['kind'], at: Millis): void {
     const index = this.#spans.findLastIndex((span) => span.lane === lane);
-    const last = this.#spans[index];
-    const continuesLastSpan = last?.kind === kind && at >= last.from && at - last.to < maxGapInSpanMs;
+    const lastSpan = this.#spans[index];
+    const continuesLastSpan = lastSpan?.kind === outcome && at >= lastSpan.from && at - lastSpan.to < maxGapInSpanMs;
     if (continuesLastSpan) {
-      this.#spans[index] = { ...last, to: Math.max(last.to, at) };
+      this.#spans[index] = { ...lastSpan, to: Math.max(lastSpan.to, at) };
       return;
     }
-    this.#spans.push({ lane, kind, from: at, to: at });
+    this.#spans.push({ lane, kind: outcome, from: at, to: at });
     if (this.#spans.length > maxSpans) this.#spans.shift();
   }
 }
@@ -40,7 +40,7 @@ export class WriteSpans {
 export class WritePauseTracker {
   /** The latest pause, or null if there was none. Its `to` is null while it is ongoing. */
   last: WritePause | null = null;
-  /** The duration of the longest completed pause, in milliseconds. */
+  /** The duration of the longest completed pause. */
   longest: number | null = null;
   #lastAcknowledgedAt: Millis | null = null;
 

@@ -14,18 +14,19 @@ export interface ViewLocation {
 }
 
 /**
- * The value at the end of a path. A list counts as its length, an item as `true`, and a field without a value as null.
+ * The value at the end of a path. It is a list's length, `true` for an object, and null for a field without a value.
  */
 export interface ViewValue extends ViewLocation {
   readonly value: unknown;
-  /** Set for a list: its items before (`all`) and after (`kept`) the filters of the path. */
+  /** Set if the path ends at a list. */
   readonly list?: {
     readonly all: readonly ViewItem[];
     readonly kept: readonly ViewItem[];
     readonly where: PathSegment['where'];
   };
   /**
-   * Set if the path ends at an item, so that the condition tests its existence. The item is the last of the `owners`.
+   * Set if the path ends at a list item, so that the condition tests its existence. The item is the last of
+   * `itemsOnPath`.
    */
   readonly isItem?: true;
 }
@@ -34,7 +35,6 @@ export interface ViewValue extends ViewLocation {
 export interface MissingViewItem extends ViewLocation {
   readonly kind: 'missing';
   readonly name: string;
-  /** All items of the list and, in `where`, the filters that the named item had to pass. */
   readonly all: readonly ViewItem[];
   readonly where: PathSegment['where'];
 }
@@ -54,11 +54,11 @@ export type ViewLookup =
 
 /**
  * Follows the path of a walkthrough condition, such as `members[status=ONLINE].node-2.status`, through the lab's view.
- * In an object, a segment names a field. In a list, it names an item, or all items with `*`. A segment's filters
- * (`where`) narrow the list that it names.
+ * In an object, a segment names a field. In a list, it names an item, or all items with `*`. The filters in brackets
+ * (`where`) narrow the list that a segment names.
  */
 export function lookUpViewPath(view: LabFacts, path: readonly PathSegment[]): ViewLookup {
-  return followItem(view as unknown as ViewItem, path, { field: '', owners: [] });
+  return followObject(view as unknown as ViewItem, path, { field: '', owners: [] });
 }
 
 /** Returns the names by which a path can refer to a list item. */
@@ -72,7 +72,7 @@ export const listItemNames = (item: ViewItem): readonly string[] =>
 export const equalsIgnoringCase = (value: unknown, expected: string): boolean =>
   String(value).toLowerCase() === expected.toLowerCase();
 
-/** Whether an item passes the filters of a path. */
+/** Whether an item passes the filters of a path. A field without a value matches `none`. */
 export const matchesFilters = (item: ViewItem, where: PathSegment['where']): boolean =>
   where.every(({ key, value }) => equalsIgnoringCase(item[key] ?? 'none', value));
 
@@ -81,26 +81,30 @@ const alwaysCurrentFields: readonly string[] =
   'answers asking source observedAt kind state node name cut cutFrom'.split(' ');
 
 /** Follows the remaining path from an object, whose field the first segment names. */
-function followItem(item: ViewItem, [segment, ...path]: readonly PathSegment[], parent: ViewLocation): ViewLookup {
+function followObject(
+  item: ViewItem,
+  [segment, ...restOfPath]: readonly PathSegment[],
+  parent: ViewLocation,
+): ViewLookup {
   if (segment === undefined) return singleValue({ ...parent, value: true, isItem: true });
   const { name, where } = segment;
   const isQuorum = 'voters' in item;
   if (item['answers'] === false && !alwaysCurrentFields.includes(name))
     return { ...parent, kind: 'silent', asking: item['asking'] === true };
-  // The fields of a quorum whose state is unknown are stale too.
+  // If the state of a quorum is unknown, its other fields are stale too.
   if (isQuorum && item['state'] === 'unknown' && name !== 'state') return { ...parent, kind: 'silent', asking: false };
   const location = { ...parent, field: parent.field === '' ? name : `${parent.field}.${name}` };
   // Treat a missing list as empty, because the JSON omits some lists while they are empty.
   const getDefault = () => (isListField(location.field) ? [] : undefined);
   const child = Object.hasOwn(item, name) ? item[name] : getDefault();
-  if (Array.isArray(child)) return followList(child.map(asItem), where, path, location);
+  if (Array.isArray(child)) return followList(child.map(asItem), where, restOfPath, location);
   if (typeof child === 'object' && child !== null)
-    return path.length === 0
+    return restOfPath.length === 0
       ? singleValue({ ...location, value: true })
-      : followItem(child as ViewItem, path, location);
+      : followObject(child as ViewItem, restOfPath, location);
   // A path through a missing field has no value: e.g. a primary has no `sync`, and so no `sync.lag`.
-  const field = [location.field, ...path.map((remaining) => remaining.name)].join('.');
-  return singleValue({ ...location, field, value: path.length === 0 ? (child ?? null) : null });
+  const field = [location.field, ...restOfPath.map((remaining) => remaining.name)].join('.');
+  return singleValue({ ...location, field, value: restOfPath.length === 0 ? (child ?? null) : null });
 }
 
 /**
@@ -108,23 +112,37 @@ function followItem(item: ViewItem, [segment, ...path]: readonly PathSegment[], 
  * items, that failure is the result.
  */
 function followList(
-  all: readonly ViewItem[],
+  allItems: readonly ViewItem[],
   where: PathSegment['where'],
-  [segment, ...path]: readonly PathSegment[],
+  [segment, ...restOfPath]: readonly PathSegment[],
   location: ViewLocation,
 ): ViewLookup {
-  const kept = all.filter((item) => matchesFilters(item, where));
-  if (segment === undefined) return singleValue({ ...location, value: kept.length, list: { all, kept, where } });
-  const named = segment.name === '*' ? kept : kept.filter((item) => listItemNames(item).includes(segment.name));
-  if (named.length === 0) return { ...location, kind: 'missing', name: segment.name, all, where };
-  const lookups = named.map((item) => followItem(item, path, { ...location, owners: [...location.owners, item] }));
+  const filteredItems = allItems.filter((item) => matchesFilters(item, where));
+  if (segment === undefined)
+    return singleValue({
+      ...location,
+      value: filteredItems.length,
+      list: { all: allItems, kept: filteredItems, where },
+    });
+  const namedItems =
+    segment.name === '*' ? filteredItems : filteredItems.filter((item) => listItemNames(item).includes(segment.name));
+  if (namedItems.length === 0) return { ...location, kind: 'missing', name: segment.name, all: allItems, where };
+  const lookups = namedItems.map((item) =>
+    followObject(item, restOfPath, { ...location, owners: [...location.owners, item] }),
+  );
   const failedLookup = lookups.find(({ kind }) => kind !== 'values');
   return (
-    failedLookup ?? { kind: 'values', values: lookups.flatMap((each) => (each.kind === 'values' ? each.values : [])) }
+    failedLookup ?? {
+      kind: 'values',
+      values: lookups.flatMap((lookup) => (lookup.kind === 'values' ? lookup.values : [])),
+    }
   );
 }
 
-/** Wraps a string in a list as an item with that name, so that a path can test whether the list contains it. */
+/**
+ * Converts a list element to an item. A string becomes an item with that name, so that a path can test whether the list
+ * contains it.
+ */
 const asItem = (item: unknown): ViewItem =>
   typeof item === 'string' ? { name: item, isText: true } : (item as ViewItem);
 

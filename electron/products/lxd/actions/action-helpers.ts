@@ -17,20 +17,21 @@ import { sortByConnectivity, createCutLinkError, findUnreachableQuorum } from '.
  * Returns the rollback fields of a step that is undone by these commands. An error such as
  * `Error: Storage pool not found` means that there was nothing to undo.
  */
-export const withUndoCommands = (undo: readonly NodeCommand[]): Pick<StepOf<'commands'>, 'undo' | 'nothingToUndo'> => ({
-  undo,
+export const withUndoCommands = (
+  undoCommands: readonly NodeCommand[],
+): Pick<StepOf<'commands'>, 'undo' | 'nothingToUndo'> => ({
+  undo: undoCommands,
   nothingToUndo: (output) => /not found/i.test(output),
 });
 
 /**
- * Builds a `cluster` subcommand that prompts for confirmation, with the prompt confirmed. LXD skips the prompt with
- * `-q`, but `incus admin` treats that as `--quiet` and still prompts (Incus 6.0.4: `Do you want to proceed? (yes/no):
- * Error: Recover operation aborted`).
+ * Builds a `cluster` subcommand whose confirmation prompt needs no user. LXD skips the prompt with `-q`. Incus (6.0.4)
+ * treats `-q` as `--quiet` and still prompts, so it gets `yes` on stdin.
  */
 export function confirmedClusterCommand(dialect: LxdDialect, node: string, ...args: readonly string[]): NodeCommand {
-  const [verb = '', ...verbArgs] = args;
-  if (dialect.kind === 'lxd') return lxdAdminCommand(dialect, node, 'cluster', verb, '-q', ...verbArgs);
-  return { ...lxdAdminCommand(dialect, node, 'cluster', verb, ...verbArgs), stdin: ['yes'] };
+  const [subcommand = '', ...subcommandArgs] = args;
+  if (dialect.kind === 'lxd') return lxdAdminCommand(dialect, node, 'cluster', subcommand, '-q', ...subcommandArgs);
+  return { ...lxdAdminCommand(dialect, node, 'cluster', subcommand, ...subcommandArgs), stdin: ['yes'] };
 }
 
 /**
@@ -51,10 +52,10 @@ export function findDqliteQuorum(view: LabView | null): Quorum | null {
 /**
  * Returns the running nodes whose API responds, the best connected first. If none responds, returns all running nodes.
  */
-function listResponsiveNodes(lab: ActionRequest): readonly string[] {
-  const running = lab.found.nodes.filter(({ state }) => state === 'running').map(({ node }) => node);
-  const servingNodes = running.filter((node) => listNodesServingApi(lab.view).includes(node));
-  return sortByConnectivity(lab.view, (servingNodes.length > 0 ? servingNodes : running).toSorted());
+function listResponsiveNodes(action: ActionRequest): readonly string[] {
+  const runningNodes = action.found.nodes.filter(({ state }) => state === 'running').map(({ node }) => node);
+  const servingNodes = runningNodes.filter((node) => listNodesServingApi(action.view).includes(node));
+  return sortByConnectivity(action.view, (servingNodes.length > 0 ? servingNodes : runningNodes).toSorted());
 }
 
 /**
@@ -62,20 +63,20 @@ function listResponsiveNodes(lab: ActionRequest): readonly string[] {
  * @param excluded nodes that must not be chosen
  * @throws LabError 'node/not-running' if there is none
  */
-export function chooseCommandNode(lab: ActionRequest, ...excluded: readonly string[]): string {
-  const commandNode = listResponsiveNodes(lab).find((node) => !excluded.includes(node));
+export function chooseCommandNode(action: ActionRequest, ...excluded: readonly string[]): string {
+  const commandNode = listResponsiveNodes(action).find((node) => !excluded.includes(node));
   if (commandNode !== undefined) return commandNode;
   const exceptClause = excluded.length === 0 ? '' : ` except ${excluded.join(' and ')}`;
   throw new LabError('node/not-running', `No node${exceptClause} is running.`, { field: 'node' });
 }
 
 /**
- * Returns the quorum for an action that depends on it. While a voter has not responded to its initial poll, the quorum
- * counts as unknown.
+ * Returns the quorum for an action that depends on it. The quorum also counts as unknown while the first response of a
+ * voter is outstanding (`asking`).
  * @throws LabError 'input/invalid' while the quorum is unknown
  */
-export function requireKnownQuorum(lab: ActionRequest, { title }: LxdDialect): Quorum {
-  const quorum = findDqliteQuorum(lab.view);
+export function requireKnownQuorum(action: ActionRequest, { title }: LxdDialect): Quorum {
+  const quorum = findDqliteQuorum(action.view);
   if (quorum !== null && quorum.state !== 'unknown' && !quorum.asking) return quorum;
   throw new LabError('input/invalid', `No response yet from the ${title} database.`, {
     field: actionField,
@@ -87,8 +88,8 @@ export function requireKnownQuorum(lab: ActionRequest, { title }: LxdDialect): Q
  * Returns the node that leads the dqlite database.
  * @throws LabError 'input/invalid' if there is no leader, or it is unknown
  */
-export function requireDqliteLeader(lab: ActionRequest, dialect: LxdDialect): string {
-  const { leader } = requireKnownQuorum(lab, dialect);
+export function requireDqliteLeader(action: ActionRequest, dialect: LxdDialect): string {
+  const { leader } = requireKnownQuorum(action, dialect);
   if (leader !== null) return leader;
   throw new LabError('input/invalid', `The ${dialect.title} database has no leader now.`, {
     field: actionField,
@@ -96,41 +97,45 @@ export function requireDqliteLeader(lab: ActionRequest, dialect: LxdDialect): st
   });
 }
 
-/** Returns the sorted names in the product's member list, or the names of the nodes if that list is unknown. */
-export function listLxdMemberNames(lab: ActionRequest): readonly string[] {
-  const members = lab.view?.members.map(({ name }) => name) ?? [];
-  return (members.length > 0 ? members : lab.found.nodes.map(({ node }) => node)).toSorted();
+/** Returns the sorted names of the cluster's members, or of the lab's nodes if the member list is unknown. */
+export function listLxdMemberNames(action: ActionRequest): readonly string[] {
+  const members = action.view?.members.map(({ name }) => name) ?? [];
+  return (members.length > 0 ? members : action.found.nodes.map(({ node }) => node)).toSorted();
 }
 
 /**
  * Returns the names of the members that do not respond, or that the product reports as Offline or Blocked. Returns none
  * if the member list is unknown.
  */
-export function listUnavailableMembers(lab: ActionRequest): readonly string[] {
-  const servingNodes = listNodesServingApi(lab.view);
+export function listUnavailableMembers(action: ActionRequest): readonly string[] {
+  const servingNodes = listNodesServingApi(action.view);
   const isUnavailable = ({ name, node, status }: MemberView) =>
     status === 'Offline' || status === 'Blocked' || !servingNodes.includes(node ?? name);
-  return (lab.view?.members ?? []).filter(isUnavailable).map(({ name }) => name);
+  return (action.view?.members ?? []).filter(isUnavailable).map(({ name }) => name);
 }
 
 /**
- * Checks that all these members are reachable, so that a change does not fail after it was made on only some of them.
- * @param why the reason why they are needed, e.g. `A storage pool is created on all members`
- * @throws LabError 'input/invalid' with the names of the members that do not respond
+ * Checks that all these members are reachable, so that a change does not fail halfway through them.
+ * @param reason the start of the error message, e.g. `A storage pool is created on all members`
+ * @throws LabError 'input/invalid' if a member is cut off or unavailable
  */
-export function requireReachableMembers(lab: ActionRequest, members: readonly string[], why: string): void {
-  const cutOffMember = (lab.view?.members ?? []).find(
-    ({ name, node = name }) => members.includes(name) && findUnreachableQuorum(lab.view, node) !== undefined,
+export function requireReachableMembers(action: ActionRequest, members: readonly string[], reason: string): void {
+  const cutOffMember = (action.view?.members ?? []).find(
+    ({ name, node = name }) => members.includes(name) && findUnreachableQuorum(action.view, node) !== undefined,
   );
   if (cutOffMember !== undefined)
-    throw createCutLinkError(lab.request.name, `${why}, but ${cutOffMember.name} is cut off`);
-  const unavailable = listUnavailableMembers(lab).filter((name) => members.includes(name));
+    throw createCutLinkError(action.request.name, `${reason}, but ${cutOffMember.name} is cut off`);
+  const unavailable = listUnavailableMembers(action).filter((name) => members.includes(name));
   if (unavailable.length === 0) return;
   const names = formatList(unavailable);
-  throw new LabError('input/invalid', `${why}, but ${names} ${plural(unavailable.length, 'does', 'do')} not respond.`, {
-    field: actionField,
-    fix: `Start ${names}. Members that are lost for good can be removed by force.`,
-  });
+  throw new LabError(
+    'input/invalid',
+    `${reason}, but ${names} ${plural(unavailable.length, 'does', 'do')} not respond.`,
+    {
+      field: actionField,
+      fix: `Start ${names}. Members that are lost for good can be removed by force.`,
+    },
+  );
 }
 
 /**
@@ -152,25 +157,25 @@ export function readNameSetting({ settings }: Pick<ActionRequest, 'settings'>, k
 }
 
 /** Validates the setting `name` of an action, see {@link readNameSetting}. */
-export const checkNameSetting = (lab: Pick<ActionRequest, 'settings'>): void => void readNameSetting(lab, 'name');
+export const checkNameSetting = (action: Pick<ActionRequest, 'settings'>): void => void readNameSetting(action, 'name');
 
 /**
  * Finds an instance, pool, network, image or volume. Returns undefined if it does not exist or has not been observed.
  */
-export function findLxdEntity(lab: ActionRequest, kind: string, name: string): EntityView | undefined {
-  return lab.view?.entities?.entities.find((one) => one.kind === kind && one.name === name);
+export function findLxdEntity(action: ActionRequest, kind: string, name: string): EntityView | undefined {
+  return action.view?.entities?.entities.find((entity) => entity.kind === kind && entity.name === name);
 }
 
 /**
- * Checks that no entity (such as an instance or a pool) of this kind has this name. Only then may an action's rollback
- * delete the entity.
- * @returns true if the name is free, null if that is unknown
+ * Checks that no entity (such as an instance or a pool) of this kind has this name. An action's rollback may delete the
+ * entity only if its name is known to have been free.
+ * @returns true if the name is free, null if the entities have not been observed yet
  * @throws LabError 'input/taken' with field `settings.name`
  */
-export function checkNameIsFree(lab: ActionRequest, kind: string, name: string): true | null {
-  const { view } = lab;
+export function checkNameIsFree(action: ActionRequest, kind: string, name: string): true | null {
+  const { view } = action;
   if (view === null || view.entities === null || view.entities.observedAt === null) return null;
-  if (findLxdEntity(lab, kind, name) === undefined) return true;
+  if (findLxdEntity(action, kind, name) === undefined) return true;
   const title = `${kind[0]?.toUpperCase()}${kind.slice(1)}`;
   throw new LabError('input/taken', `${title} ${name} already exists.`, {
     field: 'settings.name',

@@ -13,30 +13,35 @@ export interface LocalDatabaseFacts {
   readonly trustedFingerprints?: readonly string[];
 }
 
-/** Builds two statements: one for the Raft servers, and one that selects `columns` in the row of the node's address. */
+/**
+ * Builds two statements. The first selects the Raft servers. The second selects `columns` from the row of the setting
+ * `cluster.https_address`, whose `value` is the node's address.
+ */
 const buildQuery = (columns: string) =>
   `SELECT id, address, role FROM raft_nodes; SELECT ${columns} FROM config WHERE key = 'cluster.https_address'`;
 
 /**
- * Two more columns for the row of `cluster.https_address`: the client address, and the trusted fingerprints joined by
- * commas. They are subqueries rather than statements, because each statement is a separate transaction.
+ * Subqueries for the client address, and for the trusted fingerprints joined by commas. As statements of their own,
+ * each would be a separate transaction.
  */
-const extraColumns =
+const subqueryColumns =
   "(SELECT value FROM config WHERE key = 'core.https_address') AS clients, (SELECT coalesce(group_concat(fingerprint), '') FROM certificates) AS trusts";
 
 /** The body of `POST /internal/sql` that reads the local database. */
-export const localDatabaseQuery = { database: 'local', query: buildQuery(`value, ${extraColumns}`) };
+export const localDatabaseQuery = { database: 'local', query: buildQuery(`value, ${subqueryColumns}`) };
 
 /** Parses the response to {@link localDatabaseQuery}. @throws LabError 'source/unreadable' */
-export function readLocalFacts(metadata: unknown): LocalDatabaseFacts {
-  const [servers = [], configRows = []] = parseSqlResults(metadata);
+export function readLocalFacts(responseMetadata: unknown): LocalDatabaseFacts {
+  const [serverRows = [], configRows = []] = parseSqlResults(responseMetadata);
   const [configRow] = configRows;
-  const { clients, trusts } = configRow ?? {};
+  const { clients: clientAddress, trusts: fingerprintList } = configRow ?? {};
   return {
-    raft: readRaftNodes(servers),
+    raft: readRaftNodes(serverRows),
     address: configRow === undefined ? null : getCellText(configRow, 'value'),
-    ...(typeof clients === 'string' ? { clientAddress: clients } : {}),
-    ...(typeof trusts === 'string' ? { trustedFingerprints: trusts.split(',').filter((one) => one !== '') } : {}),
+    ...(typeof clientAddress === 'string' ? { clientAddress } : {}),
+    ...(typeof fingerprintList === 'string'
+      ? { trustedFingerprints: fingerprintList.split(',').filter((fingerprint) => fingerprint !== '') }
+      : {}),
   };
 }
 
@@ -53,7 +58,7 @@ export const localDatabaseCommand = (file: string): readonly string[] => [
  * Parses the output of {@link localDatabaseCommand}: e.g. `1|172.28.31.11:8443|0` for each server, then
  * `172.28.31.11:8443`.
  */
-export function parseLocalDatabaseOutput(printed: string): LocalDatabaseFacts {
-  const ownAddress = printed.split('\n').find((line) => line !== '' && !line.includes('|'));
-  return { raft: parseRaftNodeLines(printed), address: ownAddress ?? null };
+export function parseLocalDatabaseOutput(output: string): LocalDatabaseFacts {
+  const ownAddress = output.split('\n').find((line) => line !== '' && !line.includes('|'));
+  return { raft: parseRaftNodeLines(output), address: ownAddress ?? null };
 }

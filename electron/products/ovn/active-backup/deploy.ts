@@ -40,9 +40,9 @@ export type ActiveNodeByDatabase = Readonly<Record<'nb' | 'sb', ActiveBackupNode
 
 /**
  * Plans the deploy of an active-backup lab, or the completion of an interrupted one. Each database has one active
- * server, and backups that replicate from it (their source). The plan chooses the active nodes, creates the nodes,
- * starts their servers in these roles, starts northd beside the active Northbound, and waits until the backups are in
- * sync. Nodes whose servers respond are not changed.
+ * server, which is the source from which its backups replicate. The plan creates the nodes, starts their servers in
+ * these roles, starts northd beside the active Northbound, and waits until the backups are in sync. Nodes whose servers
+ * respond are not changed.
  */
 export function planActiveBackupDeploy(lab: LabContext): readonly Step[] {
   const { request, subnets, image } = lab;
@@ -50,25 +50,24 @@ export function planActiveBackupDeploy(lab: LabContext): readonly Step[] {
   const activeNodes = chooseActiveNodes(labNodes, lab);
   const unstartedNodes = labNodes.filter((labNode) => needsServerStart(labNode, lab));
   const hasNorthd = isNorthdRunning(lab, activeNodes.nb);
-  const chains = unstartedNodes.map((labNode) => [
-    ...backUpStoppedServers(labNode, activeNodes, lab),
+  const startChains = unstartedNodes.map((labNode) => [
+    ...saveFilesOfStoppedServers(labNode, activeNodes, lab),
     ...buildServerStartChain(labNode, activeNodes),
-    ...(labNode === activeNodes.nb ? northdChain(activeNodes, labNodes, request.settings['demo'] === true) : []),
+    ...(labNode === activeNodes.nb ? buildNorthdChain(activeNodes, labNodes, request.settings['demo'] === true) : []),
     ...(isActiveForBoth(labNode, activeNodes) ? [saveNodeOptions(labNode, activeNodes)] : []),
   ]);
   // If the servers of the active node already run, northd may still be missing. The demo is not created in that case.
   const northdOnlyChains =
     unstartedNodes.includes(activeNodes.nb) || hasNorthd
       ? []
-      : [northdChain(activeNodes, labNodes, /* createsDemo */ false)];
+      : [buildNorthdChain(activeNodes, labNodes, /* createsDemo */ false)];
   return [
     ...imageAndNetworkSteps(request, subnets, 'ovn-active-backup', activeBackupNodeKind(image)),
-    // The last argument is the node that starts before the others.
-    nodesStep(request, labNodes, activeBackupNodeKind(image), activeNodes.nb.node),
+    nodesStep(request, labNodes, activeBackupNodeKind(image), /* nodeToStartFirst */ activeNodes.nb.node),
     commandsStep(
       'form',
       `Start the servers with ${activeNodes.nb.node} as the active one`,
-      [...chains, ...northdOnlyChains],
+      [...startChains, ...northdOnlyChains],
       {
         asNodesStart: true,
       },
@@ -78,31 +77,32 @@ export function planActiveBackupDeploy(lab: LabContext): readonly Step[] {
 }
 
 /**
- * Returns the commands that start one node's servers in their roles and save these roles for the node's next start. A
- * backup first waits for its source. For a node that is active for both databases, the caller saves the options later,
- * once northd runs.
+ * Returns the commands that start one node's servers in their roles. If one of them is a backup, the commands also save
+ * the roles for the node's next start. Otherwise the caller saves them later, once northd runs.
  */
 export function buildServerStartChain(
   labNode: ActiveBackupNode,
   activeNodes: ActiveNodeByDatabase,
 ): readonly NodeCommand[] {
   const sources = getSources(labNode, activeNodes);
-  const waits = activeBackupDatabases.flatMap(({ id, port }) => {
+  const awaitSourceCommands = activeBackupDatabases.flatMap(({ id, port }) => {
     const source = sources[id];
     return source === null ? [] : [on(labNode.node, 'await-server', source.address.mgmt, String(port))];
   });
-  const start = startServers(labNode.node, sources);
-  const hasNoBackupServer = waits.length === 0;
-  // A backup waits for its source before it starts. If it connected too early, it would not retry until a second later.
-  // Only the port of the last database is awaited.
-  return hasNoBackupServer ? [start] : [saveNodeOptions(labNode, activeNodes), ...waits.slice(-1), start];
+  const startCommand = startServers(labNode.node, sources);
+  const hasNoBackupServer = awaitSourceCommands.length === 0;
+  // A backup waits for its source, because after connecting too early it would take a second to retry. If both servers
+  // are backups, only the last one's source is awaited.
+  return hasNoBackupServer
+    ? [startCommand]
+    : [saveNodeOptions(labNode, activeNodes), ...awaitSourceCommands.slice(-1), startCommand];
 }
 
 /**
- * Returns the commands that back up the files of a node's stopped servers. Such a server may have been active, and
- * discards its rows when it starts as a backup.
+ * Returns the commands that save the database files of the node's stopped servers that will become backups. Such a
+ * server may have been active, and discards its rows when it starts as a backup.
  */
-function backUpStoppedServers(
+function saveFilesOfStoppedServers(
   labNode: ActiveBackupNode,
   activeNodes: ActiveNodeByDatabase,
   { view }: CurrentLabState,
@@ -118,12 +118,12 @@ function backUpStoppedServers(
 
 /** Whether both servers of the node are active. */
 const isActiveForBoth = (labNode: ActiveBackupNode, activeNodes: ActiveNodeByDatabase) =>
-  Object.values(getSources(labNode, activeNodes)).every((one) => one === null);
+  Object.values(getSources(labNode, activeNodes)).every((source) => source === null);
 
 /** Returns the node from which each server of this node replicates, or null for a server that is active. */
 function getSources(labNode: ActiveBackupNode, activeNodes: ActiveNodeByDatabase): ReplicationSources {
-  const source = ({ id }: OvnDatabase) => (activeNodes[id].node === labNode.node ? null : activeNodes[id]);
-  const [nb, sb] = activeBackupDatabases.map(source);
+  const getSource = ({ id }: OvnDatabase) => (activeNodes[id].node === labNode.node ? null : activeNodes[id]);
+  const [nb, sb] = activeBackupDatabases.map(getSource);
   return { nb: nb ?? null, sb: sb ?? null };
 }
 
@@ -132,14 +132,14 @@ function getSources(labNode: ActiveBackupNode, activeNodes: ActiveNodeByDatabase
  * the options include those for northd.
  */
 export function saveNodeOptions(labNode: ActiveBackupNode, activeNodes: ActiveNodeByDatabase): NodeCommand {
-  const northd = labNode.node === activeNodes.nb.node ? northdOptions(activeNodes.nb, activeNodes.sb) : [];
-  return saveOptions(labNode.node, [...serverOptions(getSources(labNode, activeNodes)), ...northd]);
+  const optionsForNorthd = labNode.node === activeNodes.nb.node ? northdOptions(activeNodes.nb, activeNodes.sb) : [];
+  return saveOptions(labNode.node, [...serverOptions(getSources(labNode, activeNodes)), ...optionsForNorthd]);
 }
 
 /**
  * Returns the commands that start northd on the node with the active Northbound, and optionally create the demo switch.
  */
-function northdChain(
+function buildNorthdChain(
   activeNodes: ActiveNodeByDatabase,
   labNodes: readonly ActiveBackupNode[],
   createsDemo: boolean,
@@ -174,17 +174,16 @@ function chooseActiveNodes(labNodes: readonly ActiveBackupNode[], { view }: Curr
       (labNode) => findReplica(findOvnDatabaseView(view, database), labNode.node) ?? [],
     );
     const replicasWithRows = replicas.filter(({ kind }) => kind === 'stopped' || kind === 'standby');
-    const stoppedNodes = replicasWithRows.filter(({ kind }) => kind === 'stopped').map((one) => one.node);
+    const stoppedNodes = replicasWithRows.filter(({ kind }) => kind === 'stopped').map(({ node }) => node);
     const [stoppedNode, secondStoppedNode] = stoppedNodes;
-    // Without an active server, the choice is only safe if one server is stopped and all backups replicate from it. Any
-    // other choice would empty the server that has the rows, by making it a backup.
-    const isUnambiguous =
-      secondStoppedNode === undefined &&
-      replicasWithRows.every((one) => (one.kind === 'stopped' ? one.node : one.sync?.node) === stoppedNode);
-    const canUseStoppedNode = stoppedNode !== undefined && isUnambiguous;
+    // Without an active server, the choice is only safe if exactly one server is stopped, and all backups replicate
+    // from it. Any other choice could make the server that has the rows a backup, which empties it.
+    const isExactlyOneStopped = stoppedNode !== undefined && secondStoppedNode === undefined;
+    const backups = replicasWithRows.filter(({ kind }) => kind === 'standby');
+    const canUseStoppedNode = isExactlyOneStopped && backups.every(({ sync }) => sync?.node === stoppedNode);
     if (activeNode === undefined && replicasWithRows.length > 0 && !canUseStoppedNode) {
-      const where = stoppedNodes.length === 0 ? '' : `: stopped on ${formatList(stoppedNodes)}`;
-      throw new LabError('input/invalid', `${database.short} has no active copy${where}.`, {
+      const stoppedClause = stoppedNodes.length === 0 ? '' : `: stopped on ${formatList(stoppedNodes)}`;
+      throw new LabError('input/invalid', `${database.short} has no active copy${stoppedClause}.`, {
         field: 'lab',
         fix: 'Start or promote the servers of the node whose rows you want to keep, then finish the lab.',
       });
@@ -200,7 +199,7 @@ function chooseActiveNodes(labNodes: readonly ActiveBackupNode[], { view }: Curr
  * @throws LabError 'source/silent' if a server may be running but does not respond, because it must not be set up again
  */
 function needsServerStart({ node }: ActiveBackupNode, { found, view }: CurrentLabState): boolean {
-  const hasEverRun = found.nodes.some((one) => one.node === node && one.state !== 'created');
+  const hasEverRun = found.nodes.some((foundNode) => foundNode.node === node && foundNode.state !== 'created');
   if (!hasEverRun || view === null) return true;
   return activeBackupDatabases.some((database) => {
     const replica = findReplica(findOvnDatabaseView(view, database), node);

@@ -29,7 +29,7 @@ import { microovnRecoverAction } from './recover.ts';
 import { ovsdbDisk } from '../disk.ts';
 
 /** MicroOVN's own database, which lists the members. MicroOVN decides which of them vote (`assignsVotes`). */
-const cluster = {
+const clusterDatabase = {
   id: 'cluster',
   title: 'MicroOVN cluster',
   short: 'Cluster',
@@ -38,7 +38,7 @@ const cluster = {
   ports: { peers: 6645 },
 } as const;
 
-const clientFiles = {
+const clientTlsFiles = {
   certificate: `${microovnCommonFolder}/data/pki/client-cert.pem`,
   key: `${microovnCommonFolder}/data/pki/client-privkey.pem`,
   authority: `${microovnCommonFolder}/data/pki/cacert.pem`,
@@ -51,7 +51,7 @@ const info: Omit<RecipeInfo, 'actions'> = {
   recreated: "The `microovn` command is Quorate's re-creation. OVN is real.",
   summary: 'Set up as in the official tutorial: bootstrap, tokens, joins.',
   defaultNodes: 3,
-  databases: [cluster, northbound, southbound],
+  databases: [clusterDatabase, northbound, southbound],
   warnings: {
     ...raftWarnings,
     ...chassisWarnings,
@@ -89,7 +89,7 @@ const info: Omit<RecipeInfo, 'actions'> = {
     `microovn.ovn-appctl -t ${microovnCommonFolder}/run/ovn/ovnnb_db.ctl cluster/status OVN_Northbound`,
     'ping -c 3 -I vm1 10.0.0.2',
   ],
-  connections: [northbound, southbound].map(({ id, ports }) => ovnConnection(id, ports.clients, clientFiles)),
+  connections: [northbound, southbound].map(({ id, ports }) => ovnConnection(id, ports.clients, clientTlsFiles)),
   privileges: switchPrivileges,
   canResize: true,
   hasNetwork: true,
@@ -105,32 +105,32 @@ const logs: readonly LogFile[] = [
 ];
 
 /**
- * Returns the paths of one ovsdb-server.
- * @param base the path of its sockets below `run`, without the extension
- * @param log the name of its log and its service
+ * Returns the paths and the start command of one ovsdb-server.
+ * @param socketStem the path of its sockets below `run`, without the extension
+ * @param serviceName also the name of its log
  */
-const buildServerPaths = (base: string, log: string) => ({
-  socket: `${microovnCommonFolder}/run/${base}.sock`,
-  ctl: `${microovnCommonFolder}/run/${base}.ctl`,
-  log: `${microovnCommonFolder}/logs/${log}.log`,
+const buildServerPaths = (socketStem: string, serviceName: string) => ({
+  socket: `${microovnCommonFolder}/run/${socketStem}.sock`,
+  ctl: `${microovnCommonFolder}/run/${socketStem}.ctl`,
+  log: `${microovnCommonFolder}/logs/${serviceName}.log`,
   appctl: 'microovn.ovn-appctl',
   // The cluster database has no service of its own, because the MicroOVN daemon starts it.
-  ...(log === 'cluster' ? {} : { service: { name: log, start: `snap start microovn.${log}` } }),
+  ...(serviceName === 'cluster' ? {} : { service: { name: serviceName, start: `snap start microovn.${serviceName}` } }),
 });
 
-const northboundServer = buildServerPaths('ovn/ovnnb_db', 'ovn-ovsdb-server-nb');
+const northboundServerPaths = buildServerPaths('ovn/ovnnb_db', 'ovn-ovsdb-server-nb');
 
 /**
  * Returns the paths and the start command of a chassis daemon.
- * @param folder the folder with its sockets, below `run`
+ * @param socketFolder relative to `run`
  * @param service the name of its runit service and its log
- * @param unit the service of the snap that starts it
+ * @param snapService the service of the snap that starts it
  */
-const buildDaemonPaths = (program: string, folder: string, service: string, unit = service) => ({
+const buildDaemonPaths = (program: string, socketFolder: string, service: string, snapService = service) => ({
   program,
   service,
-  start: `snap start microovn.${unit}`,
-  run: `${microovnCommonFolder}/run/${folder}`,
+  start: `snap start microovn.${snapService}`,
+  run: `${microovnCommonFolder}/run/${socketFolder}`,
   log: `${microovnCommonFolder}/logs/${service}.log`,
 });
 
@@ -138,7 +138,7 @@ const buildDaemonPaths = (program: string, folder: string, service: string, unit
 const sources: OvnSources = {
   databases: [
     {
-      ...cluster,
+      ...clusterDatabase,
       name: 'MicroOVN',
       ...buildServerPaths('cluster/db', 'cluster'),
       disk: `${microovnCommonFolder}/state`,
@@ -146,7 +146,7 @@ const sources: OvnSources = {
     {
       ...northbound,
       name: 'OVN_Northbound',
-      ...northboundServer,
+      ...northboundServerPaths,
       disk: `${microovnCommonFolder}/data/central/db/ovnnb_db.db`,
     },
     {
@@ -159,13 +159,13 @@ const sources: OvnSources = {
   membership: (lab, ovn) => lab.add(new MembersWatch(lab, ovn, `${microovnCommonFolder}/state/control.socket`)),
   hasWorkloads: true,
   clients: {
-    getTls: () => clientFiles,
+    getTls: () => clientTlsFiles,
     serverCertificate: (id) => `${microovnCommonFolder}/data/pki/ovn${id}-cert.pem`,
     listenerSource: 'by table',
-    getRenewalRemedy: (node, owner) => ({
+    getRenewalRemedy: (node, certificateOwner) => ({
       do: 'type',
       node,
-      command: `microovn certificates reissue ${owner === 'client' ? owner : `ovn${owner}`}`,
+      command: `microovn certificates reissue ${certificateOwner === 'client' ? certificateOwner : `ovn${certificateOwner}`}`,
     }),
   },
   northd: {
@@ -188,7 +188,7 @@ const sources: OvnSources = {
 const canary: CanarySpec = {
   database: northbound.id,
   getObservedSettings: ({ electionTimer }) => (electionTimer === null ? {} : { electionTimer }),
-  client: (from) => createNorthboundClient(from, clientFiles, { socket: northboundServer.socket }),
+  client: (clientNode) => createNorthboundClient(clientNode, clientTlsFiles, { socket: northboundServerPaths.socket }),
   workloads: ovnDrillWorkloads,
   killServer: (node) => ({ node, words: ['pkill', '-KILL', '-F', `${microovnCommonFolder}/run/ovn/ovnnb_db.pid`] }),
 };
@@ -217,7 +217,7 @@ export const microovn = defineRecipe({
   disk: ovsdbDisk(`${microovnCommonFolder}/data/central/db`, `${microovnCommonFolder}/state/database`),
   troubles: microovnTroubles,
   canary,
-  data: northboundData({ idleMiB: 60, socket: northboundServer.socket, prefix: 'microovn.' }),
+  data: northboundData({ idleMiB: 60, socket: northboundServerPaths.socket, prefix: 'microovn.' }),
   observe: observeWith((lab) => withFormerMembers(lab.request.name, withStoppedDaemons(lab, watchOvn(lab, sources))), {
     probesPeers: true,
   }),

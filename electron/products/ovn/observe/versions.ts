@@ -16,11 +16,11 @@ export function isOlderRelease(version: string | null | undefined, other: string
 }
 
 /**
- * Returns advice to upgrade the central services or the chassis of a node. Versions only differ in a lab that was
- * deployed with the previous version of OVN.
+ * Returns advice to upgrade the central services or the chassis of a node.
+ * @param introduction the text before the command
  */
-export const upgradeAdvice = (lab: string, lead: string, node: string, part: 'central' | 'chassis'): Advice =>
-  advise(lab, lead, { do: 'action', action: upgradeId, node, settings: { part } });
+export const upgradeAdvice = (lab: string, introduction: string, node: string, part: 'central' | 'chassis'): Advice =>
+  advise(lab, introduction, { do: 'action', action: upgradeId, node, settings: { part } });
 
 /**
  * Replaces the advice of an old-schema warning with advice to upgrade first, if some nodes run an older release: a
@@ -37,7 +37,8 @@ export function adviseUpgradeBeforeConversion(
   const outdatedNodes = [...northdVersions]
     .filter(([, version]) => versions.some((other) => isOlderRelease(version, other)))
     .map(([node]) => node);
-  if (outdatedNodes[0] === undefined) return warning;
-  const lead = `The ${plural(outdatedNodes.length, 'server', 'servers')} on ${formatList(outdatedNodes)} could not read a conversion. Upgrade ${outdatedNodes[0]} first`;
-  return { ...warning, ...upgradeAdvice(lab, lead, outdatedNodes[0], 'central') };
+  const [firstOutdatedNode] = outdatedNodes;
+  if (firstOutdatedNode === undefined) return warning;
+  const introduction = `The ${plural(outdatedNodes.length, 'server', 'servers')} on ${formatList(outdatedNodes)} could not read a conversion. Upgrade ${firstOutdatedNode} first`;
+  return { ...warning, ...upgradeAdvice(lab, introduction, firstOutdatedNode, 'central') };
 }

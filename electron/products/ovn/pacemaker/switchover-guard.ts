@@ -11,19 +11,20 @@ import { runGuard, guardSteps } from '../../../core/recipes/guard/guard.ts';
 import type { LossConsent } from '../../../core/recipes/losses.ts';
 import { backupCatchUp, describeUnreplicatedWrites, ovsdbReplicaComparer } from '../ovsdb-replica-comparer.ts';
 
-/** Returns the path of the socket that is the only access to the active server while its clients are shut out. */
-const heldSocket = (id: string): string => `/var/run/ovn/ovn${id}_held.sock`;
+/** Returns the path of the socket through which the active server can still be read while its clients are shut out. */
+const getHoldSocketPath = (databaseId: string): string => `/var/run/ovn/ovn${databaseId}_held.sock`;
 
 /** Returns the definition of the shell function `server`, which sends a command to a database's ovsdb-server. */
-const serverFunction = (id: string) =>
-  `server() { ovn-appctl -T 5 -t /var/run/ovn/ovn${id}_db.ctl "ovsdb-server/$@"; }`;
+const defineServerShellFunction = (databaseId: string) =>
+  `server() { ovn-appctl -T 5 -t /var/run/ovn/ovn${databaseId}_db.ctl "ovsdb-server/$@"; }`;
 
 /**
  * Plans the guard steps of an action that makes Pacemaker promote another node. Pacemaker only checks that a server
- * runs, and the former active server then replicates from the new one. So promoting a backup that lacks rows, even only
- * the last writes, would erase those rows everywhere.
+ * runs, and the former active server then replicates from the new one. So promoting a backup that lacks rows would
+ * erase those rows everywhere.
+ *
  * The steps compare the rows, start a *hold* that shuts clients out of the active server, and compare again.
- * @param move either `from` a node that gives up its roles to any other, or `to` one node
+ * @param move `from` names a node that gives up its active roles. `to` names the node that gets all active roles
  */
 export function pacemakerSwitchoverGuardSteps(
   view: LabView | null,
@@ -31,9 +32,10 @@ export function pacemakerSwitchoverGuardSteps(
   consent: LossConsent,
 ): readonly Step[] {
   const movedDatabases = (view?.databases ?? []).flatMap((database) => {
-    const { leader: active } = getQuorum(database);
-    const staysOnItsNode = 'from' in move && move.from !== active;
-    return hasVotes(database) || active === null || staysOnItsNode ? [] : [{ database, active }];
+    const { leader: activeNode } = getQuorum(database);
+    const staysOnItsNode = 'from' in move && move.from !== activeNode;
+    const usesElections = hasVotes(database);
+    return usesElections || activeNode === null || staysOnItsNode ? [] : [{ database, active: activeNode }];
   });
   if (movedDatabases.length === 0) return [];
   const changes = movedDatabases.map(({ database }): GuardedChange => ({
@@ -41,15 +43,18 @@ export function pacemakerSwitchoverGuardSteps(
     database,
     ...('to' in move ? { candidate: move.to } : {}),
   }));
-  // The advice that the guard gives when it refuses.
-  const instead = 'Repair its replication, or put that node in standby so that it is not promoted.';
+  const refusalAdvice = 'Repair its replication, or put that node in standby so that it is not promoted.';
   const title = 'Check that the next active server has every write';
-  const guardInput = { changes, comparer: ovsdbReplicaComparer, consent, advice: instead };
-  const activeNodeNames = formatList([...new Set(movedDatabases.map(({ active }) => active))]);
-  const holdCommands = movedDatabases.map(({ active, database }) => holdWrites(active, database.id));
-  const releaseCommands = movedDatabases.map(({ active, database }) => releaseWrites(active, database.id));
+  const guardInput = { changes, comparer: ovsdbReplicaComparer, consent, advice: refusalAdvice };
+  const activeNodeNames = formatList([...new Set(movedDatabases.map(({ active: activeNode }) => activeNode))]);
+  const holdCommands = movedDatabases.map(({ active: activeNode, database }) =>
+    buildHoldCommand(activeNode, database.id),
+  );
+  const releaseCommands = movedDatabases.map(({ active: activeNode, database }) =>
+    buildReleaseCommand(activeNode, database.id),
+  );
   // Compares the rows during the hold, and returns the step's result text.
-  const compareHeld = async (operator: Operator, retriesLeft = maxRetries): Promise<string> => {
+  const compareDuringHold = async (operator: Operator, retriesLeft = maxRetries): Promise<string> => {
     try {
       return (await runGuard(operator, { ...guardInput, comparer: comparerDuringHold })) ?? 'No write is at risk.';
     } catch (error) {
@@ -59,7 +64,7 @@ export function pacemakerSwitchoverGuardSteps(
     for (const command of releaseCommands) await operator.run(command);
     await runGuard(operator, { ...guardInput, comparer: comparerAfterRelease });
     for (const command of holdCommands) await operator.run(command);
-    return compareHeld(operator, retriesLeft - 1);
+    return compareDuringHold(operator, retriesLeft - 1);
   };
   return [
     ...guardSteps('compare', guardInput, title),
@@ -68,31 +73,31 @@ export function pacemakerSwitchoverGuardSteps(
       undo: releaseCommands,
       undoAtOnce: true,
     }),
-    procedureStep('compare-again', 'Check that it has the last writes', (operator) => compareHeld(operator)),
+    procedureStep('compare-again', 'Check that it has the last writes', (operator) => compareDuringHold(operator)),
   ];
 }
 
 /**
- * How often the hold is released and repeated if a backup lacks writes. The hold also closes the connections of the
- * backups, and can do so just before the last write is sent to them.
+ * How often the hold is released and started again if a backup lacks writes. The hold also disconnects the backups, so
+ * they can miss the last write.
  */
 const maxRetries = 3;
 
 /**
- * Compares after the hold was released. It waits longer, because a backup that has lost its connection takes up to 8 s
- * to retry (`RECONNECT_DEFAULT_MAX_BACKOFF`).
+ * Compares after the hold was released. A disconnected backup takes up to 8 s to reconnect
+ * (`RECONNECT_DEFAULT_MAX_BACKOFF`), which is added to the timeout.
  */
 const comparerAfterRelease: ReplicaComparer = {
   findMissingWrites: (operator, { database, source, survivor }) =>
     describeUnreplicatedWrites(operator, database, source, survivor, { timeout: 8000 + backupCatchUp.limit }),
 };
 
-/** Compares during the hold, when the active server can only be read through its held socket. */
+/** Compares during the hold. */
 const comparerDuringHold: ReplicaComparer = {
   findMissingWrites: (operator, { database, source, survivor }) =>
     describeUnreplicatedWrites(operator, database, source, survivor, {
       timeout: backupCatchUp.held,
-      socket: heldSocket(database.id),
+      socket: getHoldSocketPath(database.id),
     }),
 };
 
@@ -106,9 +111,9 @@ const comparerDuringHold: ReplicaComparer = {
  * 3. It closes the listeners. `sort -r` puts the local socket (`punix:`) first, so that the backups still get what was
  *    written to it.
  */
-function holdWrites(node: string, id: string): NodeCommand {
-  const socket = heldSocket(id);
-  const script = `${serverFunction(id)}
+function buildHoldCommand(node: string, databaseId: string): NodeCommand {
+  const socket = getHoldSocketPath(databaseId);
+  const script = `${defineServerShellFunction(databaseId)}
 remotes=$(server list-remotes | grep -vxF punix:${socket} | sort -r) && [ -n "$remotes" ] && server add-remote punix:${socket} || exit
 # The server opens the socket after it has responded. Without the socket, the hold would end at once.
 until [ -S ${socket} ]; do [ $SECONDS -lt 10 ] || { echo '${socket} does not appear.' >&2; exit 1; }; sleep 0.02; done
@@ -122,9 +127,9 @@ for remote in $remotes; do server remove-remote "$remote" || exit; done`;
   return { ...on(node, 'bash'), stdin: [script] };
 }
 
-/** Builds a command that ends {@link holdWrites} early, and waits until the node has reopened its listeners. */
-function releaseWrites(node: string, id: string): NodeCommand {
-  const socket = heldSocket(id);
-  const script = `${serverFunction(id)}; rm -f ${socket}; while server list-remotes | grep -qxF punix:${socket}; do sleep 0.1; done`;
+/** Builds a command that ends {@link buildHoldCommand} early, and waits until the node has reopened its listeners. */
+function buildReleaseCommand(node: string, databaseId: string): NodeCommand {
+  const socket = getHoldSocketPath(databaseId);
+  const script = `${defineServerShellFunction(databaseId)}; rm -f ${socket}; while server list-remotes | grep -qxF punix:${socket}; do sleep 0.1; done`;
   return on(node, 'timeout', '10', 'sh', '-c', script);
 }

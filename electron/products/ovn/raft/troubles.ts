@@ -27,23 +27,23 @@ const stopCommands = {
 };
 
 /**
- * Declares a trouble in which the certificate of the selected node has expired. Only node-1 has the authority's key, so
- * the first step saves that key as `$key`, and the second step signs an expired certificate with it. In every trouble,
- * `stage` causes the fault, and `says` describes the warning that must appear.
+ * Declares a trouble in which the certificate of the target node has expired. Only node-1 has the authority's key, so
+ * the first step saves that key as `$key`, and the second step signs an expired certificate with it.
  */
-const expiredCertificateTrouble = (on: NodeSelector): Trouble => ({
-  name: `${on}-certificate-expired`,
-  title: `The certificate of the ${on} has expired`,
+const expiredCertificateTrouble = (targetNode: NodeSelector): Trouble => ({
+  name: `${targetNode}-certificate-expired`,
+  title: `The certificate of the ${targetNode} has expired`,
   settings: { transport: 'ssl' },
   stage: [
     { on: 'node-1', run: 'cat /etc/ovn/pki/switchca/private/cakey.pem', save: 'key' },
     {
-      on,
+      on: targetNode,
       run: `echo "$key" >/tmp/authority && ${replaceCertificateScript('/etc/ovn/$node', expiredCertificateOptions('/etc/ovn/cacert.pem', '/tmp/authority'))}`,
     },
   ],
-  says: { about: on, code: 'client/refused', texts: ['renew-certificate'], quote: 'CERT_HAS_EXPIRED' },
-  ...(on === 'leader' ? { expect: 'no-writes' } : {}),
+  // The warning that Quorate must give.
+  says: { about: targetNode, code: 'client/refused', texts: ['renew-certificate'], quote: 'CERT_HAS_EXPIRED' },
+  ...(targetNode === 'leader' ? { expect: 'no-writes' } : {}),
 });
 
 /**
@@ -51,10 +51,12 @@ const expiredCertificateTrouble = (on: NodeSelector): Trouble => ({
  * the servers use for Raft (6643, 6644).
  * @param keys the keys of `external_ids` to change, separated by spaces
  */
-const pointClientsAtRaftPorts = (on: NodeSelector, keys: string): FaultStep => ({
-  on,
+const pointClientsAtRaftPorts = (targetNode: NodeSelector, keys: string): FaultStep => ({
+  on: targetNode,
   run: `for key in ${keys}; do ovs-vsctl set open . external_ids:$key="$(ovs-vsctl get open . external_ids:$key | sed 's/:6641/:6643/g; s/:6642/:6644/g')"; done`,
 });
+
+const failoverTimeoutSeconds = 30;
 
 const recipeSpecificTroubles: readonly Trouble[] = [
   expiredCertificateTrouble('leader'),
@@ -100,12 +102,9 @@ const recipeSpecificTroubles: readonly Trouble[] = [
   },
 ];
 
-/**
- * The troubles (staged faults, each with the diagnosis that Quorate must give) of the Raft recipe, for
- * `quorate recipe test`.
- */
+/** The troubles of the Raft recipe, for `quorate recipe test`. */
 export const ovnRaftTroubles: RecipeTroubles = {
-  client: chassisClient(ovnRaftLayout.runDir, 30),
+  client: chassisClient(ovnRaftLayout.runDir, failoverTimeoutSeconds),
   settings: { electionTimer: 3000 },
   troubles: [
     ...ovsdbRaftTroubles(ovnRaftLayout),

@@ -1,7 +1,7 @@
 /*
- * Commands that send and await single frames on the interfaces of workloads. They use packet sockets (packet(7)),
- * because a `ping` between two workloads of one node would never leave its kernel, and a workload needs neither
- * addresses nor a server for them. Perl is in every Debian.
+ * Commands that send and await single frames on the interfaces of workloads. They use packet sockets (packet(7))
+ * instead of `ping`, which would never leave the kernel between two workloads of one node. Packet sockets also need no
+ * address or server. The programs are in Perl, because every Debian has it.
  */
 
 /** The exit codes of these commands, other than 0. */
@@ -11,30 +11,30 @@ export const frameExitCodes = { nothingCame: 10, noInterface: 11 } as const;
 export type InterfaceSelector = { readonly port: string } | { readonly address: string };
 
 /**
- * The Perl code that starts both programs below. It reads the arguments (a device, bytes in hexadecimal as `$bytes`,
- * and the others as `@rest`), and opens a raw socket on the device. 17 is AF_PACKET. 3 is SOCK_RAW in `socket`, and
- * ETH_P_ALL in `bind`.
+ * The Perl code that starts both programs below. It reads the arguments, and opens a raw socket on the device: `socket`
+ * gets AF_PACKET (17) and SOCK_RAW (3), and `bind` gets AF_PACKET and ETH_P_ALL (3).
  */
-const openSocketProgram = `my ($device, $hex, @rest) = @ARGV; my $bytes = pack "H*", $hex; $| = 1;
+const perlPrelude = `my ($device, $hex, @rest) = @ARGV; my $bytes = pack "H*", $hex; $| = 1;
 open my $file, "<", "/sys/class/net/$device/ifindex" or die "$device: $!\\n";
 socket my $socket, 17, 3, 0 or die "packet socket: $!\\n";
 bind $socket, pack "S n i x12", 17, 3, scalar <$file> or die "$device: $!\\n";`;
 
 /**
- * The Perl program that sends a frame `$rest[0]` times. Repeating is necessary because Open vSwitch drops the first
- * packets into a tunnel while it resolves the other end.
+ * The Perl program that sends a frame. Its arguments are the device, the frame in hexadecimal, and a count. Repeating
+ * is necessary because Open vSwitch drops the first packets into a tunnel while it resolves the other end.
  */
-const sendProgram = `${openSocketProgram}
+const sendProgram = `${perlPrelude}
 for (1 .. $rest[0]) { send $socket, $bytes, 0 or die "$device: $!\\n"; select undef, undef, undef, 0.1 }`;
 
 /**
- * The Perl program that waits for a frame that has `$bytes` at the offset `$rest[0]`.
+ * The Perl program that waits for a frame with certain bytes. Its arguments are the device, these bytes in hexadecimal,
+ * and their offset in the frame.
  * 1. It prints `ready`, and selects on its standard input (descriptor 0) and the socket.
  * 2. It exits with 0 on a matching frame, unless the packet type is 3 (for another MAC address) or 4 (sent by the node
  *    itself).
- * 3. After the end of its input, it waits for frames in flight until none has come for 0.3 s, and for at most 2 s.
+ * 3. When its input is closed, it waits for frames in flight until none has come for 0.3 s, and for at most 2 s.
  */
-const waitProgram = `${openSocketProgram}
+const waitProgram = `${perlPrelude}
 print "ready\\n"; my ($all, $limit) = ("", undef); vec($all, $_, 1) = 1 for 0, fileno $socket;
 while (select my $ready = $all, undef, undef, $limit) {
   if (vec $ready, 0, 1) { vec($all, 0, 1) = 0; $limit = 0.3; alarm 2; $SIG{ALRM} = sub { exit ${frameExitCodes.nothingCame} } }
@@ -45,15 +45,14 @@ while (select my $ready = $all, undef, undef, $limit) {
 exit ${frameExitCodes.nothingCame}`;
 
 /**
- * Shell functions that find a device and run the Perl program on it.
- * - `try NAMESPACE ARGS` runs `ip ARGS` in that network namespace (`-` is the node's own). It takes the device from the
- *   first output line that matches `$line`, and replaces the shell with the Perl program. If no line matches, it
- *   returns.
+ * The start of every script. It defines two functions, and reads the script's arguments: the port or address to find
+ * (`$key`), the Perl `$program`, and that program's arguments (`$words`).
+ * - `try NAMESPACE ARGS` runs `ip ARGS` in a network namespace (`-` is the node's own). If an output line matches the
+ *   pattern `$line`, it replaces the shell with the Perl program on that line's device. The pattern is empty by
+ *   default, and then matches any line.
  * - `anywhere ARGS` calls `try` for every namespace.
- * The last line reads the script's arguments: `$key` (the port or address to find), `$program` (the Perl code) and
- * `$words` (the arguments of that code).
  */
-const deviceLookupFunctions = `try() {
+const scriptPrelude = `try() {
   if [ "$1" = - ]; then inside=; else inside="ip netns exec $1"; fi; shift
   device=$($inside ip -o "$@" 2>/dev/null | grep -e "$line" | awk -F '[:@ ]+' '{ print $2; exit }')
   [ -z "$device" ] || exec $inside perl -e "$program" -- "$device" $words
@@ -62,11 +61,11 @@ anywhere() { for space in - $(ls /run/netns 2>/dev/null); do try "$space" "$@"; 
 key=$1 program=$2 line=; shift 2; words=$*`;
 
 /**
- * The script that finds the interface of the logical port `$key`. `$pair` describes the interface if it is a veth, e.g.
- * `7: a@if6: … link-netns vm1`. The cases are:
- * 1. A veth whose other end is in an unnamed namespace, which cannot be entered.
- * 2. Any other veth: its other end is used.
- * 3. An internal port of Open vSwitch, which may have moved into any namespace.
+ * The script that finds the interface of the logical port `$key`. If that is a veth, `$pair` is its line from
+ * `ip link`, e.g. `7: a@if6: … link-netns vm1`. The three cases are:
+ * 1. A veth whose other end is in an unnamed namespace. That cannot be entered, so nothing is found.
+ * 2. Any other veth. Its other end is used.
+ * 3. No veth. An internal port of Open vSwitch is searched for in all namespaces.
  */
 const findPortInterfaceScript = `found=$(ovs-vsctl --timeout=10 --bare --columns=name find interface "external_ids:iface-id=$key")
 name=\${found%%[[:space:]]*}
@@ -79,7 +78,11 @@ case $pair in
 esac`;
 
 /** Returns the arguments of a command that finds an interface, and runs a Perl program in its namespace. */
-function onInterface(selector: InterfaceSelector, program: string, args: readonly string[]): readonly string[] {
+function buildArgvOnInterface(
+  selector: InterfaceSelector,
+  program: string,
+  args: readonly string[],
+): readonly string[] {
   const [findScript, key] =
     'port' in selector
       ? [findPortInterfaceScript, JSON.stringify(selector.port)]
@@ -87,7 +90,7 @@ function onInterface(selector: InterfaceSelector, program: string, args: readonl
   return [
     'sh',
     '-ec',
-    [deviceLookupFunctions, findScript, `exit ${frameExitCodes.noInterface}`].join('\n'),
+    [scriptPrelude, findScript, `exit ${frameExitCodes.noInterface}`].join('\n'),
     'sh',
     key,
     program,
@@ -97,7 +100,7 @@ function onInterface(selector: InterfaceSelector, program: string, args: readonl
 
 /** Returns the arguments of a command that sends a frame `times` times, ten times per second. */
 export const buildSendFrameArgv = (selector: InterfaceSelector, frame: Buffer, times: number): readonly string[] =>
-  onInterface(selector, sendProgram, [frame.toString('hex'), String(times)]);
+  buildArgvOnInterface(selector, sendProgram, [frame.toString('hex'), String(times)]);
 
 /**
  * Bytes that distinguish a packet from all others. Their offset in the frame matters: an ICMP error quotes the packet,
@@ -113,4 +116,4 @@ export interface FrameMarker {
  * Closing its input tells it to stop waiting.
  */
 export const buildAwaitFrameArgv = (selector: InterfaceSelector, { bytes, offset }: FrameMarker): readonly string[] =>
-  onInterface(selector, waitProgram, [bytes.toString('hex'), String(offset)]);
+  buildArgvOnInterface(selector, waitProgram, [bytes.toString('hex'), String(offset)]);

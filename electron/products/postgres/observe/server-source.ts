@@ -7,24 +7,23 @@ import { StopReasonFinder, type ServerSourceOptions, type ServerStop } from './s
 import { readLastLogLines } from '../../../core/recipes/causes.ts';
 import { postgresServerLog } from '../logs.ts';
 
-/** The intervals between polls, and the timeout of a poll. */
-const timingMs = {
+/** The intervals between polls, by the state of the server. */
+const pollIntervalsMs = {
   responsive: 500,
   unresponsive: 250,
-  /**
-   * The interval while the server has been refusing sessions for some time. It is longer because each refusal is
-   * logged.
-   */
+  /** For a server that has been refusing sessions for some time. It logs each refusal. */
   refused: 2000,
-  disks: 5000,
-  /** The timeout for a response. */
-  timeout: 3000,
 };
+const diskCheckIntervalMs = 5000;
+const queryTimeoutMs = 3000;
 
 /** Debian's default path of the server's unix socket. */
 const defaultSocket = '/var/run/postgresql/.s.PGSQL.5432';
 
-/** Why a server does not respond: it has no data (`none`), it is stopped, or the reason is unknown. */
+/**
+ * Why a server does not respond: it has no data (`none`), or it is stopped. `unknown` in all other cases, also while it
+ * responds.
+ */
 export type ServerAbsence = 'none' | 'stopped' | 'unknown';
 
 /**
@@ -38,16 +37,17 @@ export class PostgresServerSource extends PolledSource {
   #startsAsPrimary: boolean | null = null;
   /** The last refusal, e.g. `the database system is starting up`. */
   #refusal: string | null = null;
-  #socket = defaultSocket;
+  #socketPath = defaultSocket;
   #stopReasonFinder: StopReasonFinder | null = null;
+  /** Null while the node is not known to lack data. */
   #hasLostData: boolean | null = null;
   #lowDisk: LowDisk | null = null;
   #disksCheckedAt = Number.NEGATIVE_INFINITY;
 
-  /** @param clientName the name of the clients' role and database */
+  /** @param testClientRole the PostgreSQL role of the lab's clients, which is also the name of their database */
   constructor(
     private readonly options: ServerSourceOptions,
-    private readonly clientName: string,
+    private readonly testClientRole: string,
   ) {
     super(options.now);
     void this.poll();
@@ -70,7 +70,7 @@ export class PostgresServerSource extends PolledSource {
     return this.#startsAsPrimary;
   }
 
-  /** Why the server is stopped. Null if it is not, or while the reason is still being looked for. */
+  /** Why the server is stopped. Null if it is not, or while the reason is not known yet. */
   get stop(): ServerStop | null {
     return this.#stopReasonFinder?.result ?? null;
   }
@@ -110,7 +110,7 @@ export class PostgresServerSource extends PolledSource {
     if (this.#absence === 'stopped') this.#stopReasonFinder ??= new StopReasonFinder(this.options);
     else this.#stopReasonFinder = null;
     void this.#stopReasonFinder?.refresh();
-    // A node without data is only checked once for the log of an earlier server.
+    // The log is read only once, when the data is first found missing.
     if (this.#absence === 'none') this.#hasLostData = this.#hasLostData ?? (await this.#hasLog());
     else this.#hasLostData = null;
   }
@@ -130,9 +130,9 @@ export class PostgresServerSource extends PolledSource {
   }
 
   protected getPollIntervalMs(): number {
-    if (this.answers) return timingMs.responsive;
+    if (this.answers) return pollIntervalsMs.responsive;
     const isPersistentRefusal = this.#refusal !== null && !this.mayBeSlow;
-    return isPersistentRefusal ? timingMs.refused : timingMs.unresponsive;
+    return isPersistentRefusal ? pollIntervalsMs.refused : pollIntervalsMs.unresponsive;
   }
 
   /**
@@ -143,9 +143,13 @@ export class PostgresServerSource extends PolledSource {
     const { sockets, node } = this.options;
     try {
       const login = { user: 'postgres', database: 'postgres', password: '' };
-      this.#client ??= new PostgresClient(sockets.stream(this.#socket), login, () => undefined);
+      this.#client ??= new PostgresClient(sockets.stream(this.#socketPath), login, () => undefined);
       const statement = { name: 'report', text: reportQuery };
-      const { rows } = await this.#client.query(statement, [this.clientName], timingMs.timeout * sockets.timeoutFactor);
+      const { rows } = await this.#client.query(
+        statement,
+        [this.testClientRole],
+        queryTimeoutMs * sockets.timeoutFactor,
+      );
       this.#report = parseServerReport(rows[0]?.['report'], node);
       this.#absence = 'unknown';
       this.#refusal = null;
@@ -158,12 +162,13 @@ export class PostgresServerSource extends PolledSource {
       this.#closeSession();
       const absence = error.reason === 'no-listener' ? await this.#findAbsence() : 'unknown';
       if (absence === 'moved') return this.#queryServer();
-      // Read the role from the files if the server is stopped, or if it has data but has never responded.
-      const needsFiles =
+      const hasNeverResponded = this.#report === null;
+      const needsRoleFromFiles =
         absence === 'stopped' ||
-        (this.#report === null && absence === 'unknown' && (await hasDataFile(sockets, 'PG_VERSION')) === true);
-      this.#startsAsPrimary = needsFiles ? await isPrimaryByFiles(sockets) : null;
-      this.#refusal = error.code === 'source/unreadable' ? error.message : null;
+        (hasNeverResponded && absence === 'unknown' && (await hasDataFile(sockets, 'PG_VERSION')) === true);
+      this.#startsAsPrimary = needsRoleFromFiles ? await isPrimaryByFiles(sockets) : null;
+      const wasSessionRefused = error.code === 'source/unreadable';
+      this.#refusal = wasSessionRefused ? error.message : null;
       this.#absence = absence;
       this.recordNoResponse();
     }
@@ -175,7 +180,7 @@ export class PostgresServerSource extends PolledSource {
 
   async #checkDisks(): Promise<void> {
     const { now, sockets } = this.options;
-    if (now() - this.#disksCheckedAt < timingMs.disks) return;
+    if (now() - this.#disksCheckedAt < diskCheckIntervalMs) return;
     this.#disksCheckedAt = now();
     this.#lowDisk = await findLowDisk(sockets);
   }
@@ -186,8 +191,8 @@ export class PostgresServerSource extends PolledSource {
   }
 
   /**
-   * Finds out why nothing listens on the server's socket. Returns `moved` and switches the socket if the server has
-   * another one, e.g. after a change of `port`.
+   * Finds out why nothing listens on the server's socket. If the server listens on another socket, e.g. after a change
+   * of `port`, switches to that one and returns `moved`.
    */
   async #findAbsence(): Promise<ServerAbsence | 'moved'> {
     const { sockets } = this.options;
@@ -195,8 +200,8 @@ export class PostgresServerSource extends PolledSource {
     if (hasData !== true) return hasData === false ? 'none' : 'unknown';
     const runningServer = await findRunningServer(sockets);
     if (runningServer === null) return 'stopped';
-    if (runningServer.socket === null || runningServer.socket === this.#socket) return 'unknown';
-    this.#socket = runningServer.socket;
+    if (runningServer.socket === null || runningServer.socket === this.#socketPath) return 'unknown';
+    this.#socketPath = runningServer.socket;
     return 'moved';
   }
 }

@@ -17,28 +17,32 @@
   const canvas = getCanvas();
   const words = labWords.entities;
 
-  const logical = $derived(canvas.positions.size === 0 ? undefined : lab.view?.logical);
+  const logicalNetwork = $derived(canvas.positions.size === 0 ? undefined : lab.view?.logical);
   const pills = $derived.by(() => {
     const { layout, positions, lowerLayerTop } = canvas;
     const isRunning = (node: string) => lab.cards.get(node)?.state === 'running';
-    return logical === undefined ? [] : buildPortPills({ layout, positions, lowerLayerTop, isRunning }, logical);
+    return logicalNetwork === undefined
+      ? []
+      : buildPortPills({ layout, positions, lowerLayerTop, isRunning }, logicalNetwork);
   });
-  const isStale = $derived(logical?.nb.answers === false);
-  /**
-   * The number of characters of the summary that fit, at 8 px each. The rest of the width is for the button and, with
-   * stale data, for the note that says so.
-   */
-  const maxSummaryChars = $derived((canvas.screen.width - (isStale ? 320 : 220)) / 8);
-  const summary = $derived(logical === undefined ? '' : summariseLogicalNetwork(logical, maxSummaryChars));
+  const isStale = $derived(logicalNetwork?.nb.answers === false);
+  /** The width beside the summary that the button needs, and with stale data also the note that says so. */
+  const reservedWidthPx = $derived(isStale ? 320 : 220);
+  const charWidthPx = 8;
+  const maxSummaryChars = $derived((canvas.screen.width - reservedWidthPx) / charWidthPx);
+  const hasNoActiveRun = $derived(lab.view?.runId === null);
+  const summary = $derived(
+    logicalNetwork === undefined ? '' : summariseLogicalNetwork(logicalNetwork, maxSummaryChars),
+  );
 </script>
 
-<!-- Show only what works for any logical network. The topology is left to the Network view. -->
-{#if logical !== undefined}
+<!-- The switches and routers are only summarised here. The Network view draws their topology. -->
+{#if logicalNetwork !== undefined}
   <Lines dotted>
     {#each pills as { key, isOff, path } (key)}<path class:off={isOff} d={path} />{/each}
   </Lines>
   {#each pills as { key, name, detail, place, isOff } (key)}
-    <PortPill {name} state={detail} {place} room={getPortPillPitch(canvas.layout) - 6} off={isOff} old={isStale} />
+    <PortPill {name} {detail} centre={place} maxWidth={getPortPillPitch(canvas.layout) - 6} isDown={isOff} {isStale} />
   {/each}
   {#if summary !== ''}
     <BeneathNote x={canvas.centreX} y={getLogicalSummaryY(canvas.lowerLayerTop, canvas.contentScale)} plain>
@@ -48,9 +52,9 @@
       {/if}
     </BeneathNote>
     <!-- Do not report a missing switch during a run, because a deploy may still create one. -->
-  {:else if lab.view?.runId === null || isStale}
+  {:else if hasNoActiveRun || isStale}
     <BeneathNote x={canvas.centreX} y={canvas.lowerLayerTop + 36}>
-      {#if logical.nb.observedAt === null}
+      {#if logicalNetwork.nb.observedAt === null}
         {words.noResponseYet(logicalWords.source)}
       {:else if isStale}
         {words.silent(logicalWords.source)}

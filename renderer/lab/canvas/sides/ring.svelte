@@ -20,10 +20,11 @@
 
   /** The pairs of members whose link is not cut. Each pair is listed once. */
   const workingPairs = $derived.by(() => {
-    const cuts = new Set(
+    const cutPairKeys = new Set(
       lab.faults.all.filter(isWholeCut).flatMap(({ from, to }) => [`${from} ${to}`, `${to} ${from}`]),
     );
-    return members.flatMap((a, at) => members.slice(0, at).flatMap((b) => (cuts.has(`${a} ${b}`) ? [] : [[a, b]])));
+    const allPairs = members.flatMap((a, index) => members.slice(0, index).map((b) => [a, b]));
+    return allPairs.filter(([a, b]) => !cutPairKeys.has(`${a} ${b}`));
   });
   function buildLine(pair: readonly string[]): string {
     const ends = pair.flatMap((node) => canvas.positions.get(node) ?? []);
@@ -38,38 +39,40 @@
    * ring.
    */
   const maxForecastMembers = 9;
-  const forecast = $derived.by(() => {
+  const forecastText = $derived.by(() => {
     const { view } = lab;
     const database = view === null ? undefined : findForecastDatabase(view, lab.recipe?.drills?.database);
     if (view === null || database === undefined || members.length > maxForecastMembers) return '';
     const writeForecasts = members.map((node) => forecastPartitionSide(view, database, [node]).writes);
-    // The mark `todo` means that the forecast is unknown, and `danger` that writes fail.
-    if (writeForecasts.some(({ mark }) => mark === 'todo')) return '';
-    // `isLater` means that writes only work after something that is still to happen, such as an election.
-    const writers = members.filter(
-      (_node, at) => writeForecasts[at]?.mark !== 'danger' && writeForecasts[at]?.isLater !== true,
-    );
-    return `${words.forecast(database.short)}: ${writers.length === 0 ? words.ringNoWrites : words.ringWrites(formatNodeList(writers))}`;
+    const isUnknown = writeForecasts.some(({ mark }) => mark === 'todo');
+    if (isUnknown) return '';
+    const writableNodes = members.filter((_node, index) => {
+      const writesFail = writeForecasts[index]?.mark === 'danger';
+      const writesWorkOnlyLater = writeForecasts[index]?.isLater === true;
+      return !writesFail && !writesWorkOnlyLater;
+    });
+    const outcome = writableNodes.length === 0 ? words.ringNoWrites : words.ringWrites(formatNodeList(writableNodes));
+    return `${words.forecast(database.short)}: ${outcome}`;
   });
 </script>
 
 <Lines>
-  <path class="links" class:many={workingPairs.length > 40} d={buildPath(workingPairs)} />
-  <path class="own" d={buildPath(workingPairs.filter((pair) => pair.includes(focusedNode)))} />
+  <path class="links" class:dense={workingPairs.length > 40} d={buildPath(workingPairs)} />
+  <path class="focused" d={buildPath(workingPairs.filter((pair) => pair.includes(focusedNode)))} />
 </Lines>
 <div class="title" role="group" aria-label={words.ring} style:width="{canvas.layout.bounds.width - 32}px">
   <p class="cut dim" title="{words.ring} {note}"><b>{words.ring}</b> {note}</p>
-  <p class="cut sub t12" title={forecast}>{forecast}</p>
+  <p class="cut sub t12" title={forecastText}>{forecastText}</p>
 </div>
 
 <style>
   .links {
     stroke-width: 2;
   }
-  .many {
+  .dense {
     stroke-width: 0.5;
   }
-  .own {
+  .focused {
     stroke: var(--accent);
     stroke-width: 2;
   }

@@ -1,11 +1,10 @@
 /**
- * The REST interface between the `microovn` command and the daemon of the same node: HTTP/1.1 over the unix socket
- * `control.socket` in the state directory, JSON bodies, one request per connection. The socket's mode (0660, root) is
- * the only authentication. Paths follow MicroOVN and microcluster; bodies are our own.
+ * The REST interface between the `microovn` command and the daemon of the same node: HTTP/1.1 over a unix socket, with
+ * JSON bodies and one request per connection. The socket's mode (0660, root) is the only authentication. The paths
+ * follow MicroOVN and microcluster, but the bodies are Quorate's own.
  *
- * Success is status 200 with the endpoint's response as the body (`null` if it has none).
- * Failure is any other status with {@link ApiError}. The daemon sends only the cause, with MicroOVN's message. The
- * command adds its own prefix, e.g. `failed to enable service 'switch': '<cause>'`.
+ * A success has the status 200, and the endpoint's response as its body. A failure has any other status, and an
+ * {@link ApiError} as its body.
  */
 
 /** Default state directory of the daemon. `--state-dir` and the variable `STATE_DIR` override it. */
@@ -26,27 +25,30 @@ export const CONFIG_KEYS = ['ovn.central-ips'] as const;
 /** Body of every response with an error. */
 export interface ApiError {
   /**
-   * The cause in MicroOVN's wording, without a prefix and without `Error: `, e.g. `Database is not yet initialized`.
+   * The cause in MicroOVN's wording, e.g. `Database is not yet initialized`. The command adds a prefix, e.g.
+   * `failed to enable service 'switch':`.
    */
   readonly error: string;
   /**
-   * The HTTP status again: 400 bad input, 404 unknown name or path, 409 conflict, 500 failed, 503 {@link
-   * DATABASE_TEXT}.
+   * The HTTP status: 400 for bad input, 404 for an unknown name or path, 409 for a conflict, 500 for a failure, and 503
+   * if the database is not online.
    */
   readonly code: number;
 }
 
 /**
- * State of the node's cluster database.
- * `uninitialised` until bootstrap or join; `starting` while the database server or its first connection comes up;
- * `online` if it responds; `offline` if it does not (also without quorum); `waiting` while other members have not
- * yet received an update.
+ * The state of the node's cluster database.
+ * - `uninitialised`: the node has not bootstrapped or joined.
+ * - `starting`: the database server or its first connection is coming up.
+ * - `online`: it responds.
+ * - `offline`: it does not respond, e.g. without quorum.
+ * - `waiting`: other members have not been upgraded yet.
  */
 export type DatabaseState = 'uninitialised' | 'starting' | 'online' | 'offline' | 'waiting';
 
 /**
- * The error (503) of endpoints that need the database, by the state of the database.
- * `waiting` reads `Database is waiting for an upgrade: N cluster members have not yet received the update`.
+ * The error messages of endpoints that need the database while it is not online. The message for `waiting` is not here,
+ * because it includes the number of members that have not been upgraded.
  */
 export const DATABASE_TEXT = {
   uninitialised: 'Database is not yet initialized',
@@ -57,13 +59,16 @@ export const DATABASE_TEXT = {
 /** Services of a member. The command also knows `bgp`, but refuses it, because the image does not include BIRD. */
 export type MicroOvnService = 'central' | 'chassis' | 'switch';
 
-/** Names under which certificates are issued, in the order `certificates reissue all` and the lists use. */
+/** The names under which certificates are issued, in the order in which they are listed and reissued. */
 export const CERTIFICATE_NAMES = ['ovnnb', 'ovnsb', 'ovn-northd', 'ovn-controller', 'client'] as const;
 
 /** One of {@link CERTIFICATE_NAMES}. */
 export type CertificateName = (typeof CERTIFICATE_NAMES)[number];
 
-/** Role of a member of the cluster database; `PENDING` from the join to the next heartbeat round. */
+/**
+ * The role of a member in the cluster database. A member that has just joined is `PENDING` until the next round of
+ * heartbeats.
+ */
 export type MemberRole = 'PENDING' | 'voter' | 'stand-by' | 'spare';
 
 /** The current status of a member; see {@link ClusterMember}. */
@@ -181,9 +186,12 @@ export interface ReissueResult {
 
 /** Response to `PUT /1.0/ca`. */
 export interface CaResult {
-  /** False if the CA was rejected or is already in use. Then `hosts` is empty, and the daemon logs the reason. */
+  /**
+   * Whether the new CA was installed. If it was rejected or is already in use, `hosts` is empty, and the daemon logs
+   * the reason.
+   */
   readonly issued: boolean;
-  /** The reissued certificates of each member, in any order. */
+  /** The reissued certificates of each member (`host`), in any order. */
   readonly hosts: readonly {
     readonly host: string;
     readonly services: readonly { readonly name: CertificateName; readonly success: boolean }[];
@@ -205,24 +213,28 @@ export interface ExpectedSchema {
 export type OvnDatabase = 'nb' | 'sb';
 
 /**
- * Every endpoint as `METHOD path`; `:x` in a path is a parameter, percent-encoded by the client. A query parameter that
- * is not given is left out of the URL. In endpoints about a member, 404 means that there is no such member.
- * By default, an endpoint needs the database, and responds with 503 and {@link DATABASE_TEXT} without it.
+ * All endpoints, as `METHOD path`. In a path, `:x` is a parameter, which the client percent-encodes.
+ *
+ * Unless its comment says otherwise, an endpoint needs the database, and fails with 503 while that is not online. An
+ * endpoint that names a member fails with 404 if there is no such member. The comments list further errors by status
+ * and message.
  */
 export interface MicroOvnApi {
   /**
-   * Forms a new cluster on this node, or joins one. Responds when the services are running. Must be called
-   * without a database; if there is one: 503 `Unable to initialize cluster: Database is online`. The daemon
-   * checks name and address (`Cluster member name "my_host" is not a valid FQDN: <why>`) and, for a join, the
-   * token (e.g. `illegal base64 data at input byte N`). If a service does not start: 500 `Failed to run
-   * post-bootstrap actions: <cause>`, and the node is reset.
+   * Forms a new cluster on this node, or joins one. Responds when the services are running. The node must not have a
+   * database yet. The daemon validates the name, the address and, for a join, the token. Errors:
+   * - 503 `Unable to initialize cluster: Database is online`
+   * - 500 `Failed to run post-bootstrap actions: <cause>`, after which the node is reset
    */
   'POST /core/control': { params: NoParameters; query: NoParameters; body: ControlRequest; response: null };
 
   /** Responds with 200 as soon as the daemon accepts requests, even before a bootstrap. */
   'GET /core/1.0/ready': { params: NoParameters; query: NoParameters; body: null; response: ReadyResponse };
 
-  /** All members in the order of the database, with their current status. Without quorum: 500 after at most 30 s. */
+  /**
+   * Lists all members in the order of the database, with their current status. Without quorum, it fails with 500 after
+   * at most 30 s.
+   */
   'GET /core/1.0/cluster': {
     params: NoParameters;
     query: NoParameters;
@@ -231,16 +243,17 @@ export interface MicroOvnApi {
   };
 
   /**
-   * Removes a member, which can be this one. With `force=true` it does so even if the member is unresponsive, in which
-   * case only its records are removed. 404 `No remote exists with the given name "x"`, 400
-   * `Cannot leave a cluster with 1 members`.
+   * Removes a member, which can be this one. With `force=true`, it removes the records of an unresponsive member.
+   * Errors:
+   * - 404 `No remote exists with the given name "x"`
+   * - 400 `Cannot leave a cluster with 1 members`
    */
   'DELETE /core/1.0/cluster/:name': { params: { name: string }; query: { force?: 'true' }; body: null; response: null };
 
   /**
-   * Issues a join token for a name. `expireAfterSeconds` may be a fraction; 0 means it never expires.
-   * 400 `Token name "a_b" is not a valid FQDN: <why>`; 409
-   * `Failed to create "core_token_records" entry: UNIQUE constraint failed: core_token_records.name`.
+   * Issues a join token for a name. `expireAfterSeconds` may be a fraction; 0 means it never expires. Errors:
+   * - 400 `Token name "a_b" is not a valid FQDN: <why>`
+   * - 409 `Failed to create "core_token_records" entry: UNIQUE constraint failed: core_token_records.name`
    */
   'POST /core/1.0/tokens': {
     params: NoParameters;
@@ -253,8 +266,9 @@ export interface MicroOvnApi {
   'GET /1.0/services': { params: NoParameters; query: NoParameters; body: null; response: readonly MemberServices[] };
 
   /**
-   * Enables a service on the member `target` (default: this one). 409 `this service is already enabled`, 404
-   * `Failed to get cluster member for request target name "zzz": CoreClusterMember not found`.
+   * Enables a service on the member `target` (default: this one). Errors:
+   * - 409 `this service is already enabled`
+   * - 404 `Failed to get cluster member for request target name "zzz": CoreClusterMember not found`
    */
   'PUT /1.0/service/:name': {
     params: { name: MicroOvnService };
@@ -264,8 +278,9 @@ export interface MicroOvnApi {
   };
 
   /**
-   * Disables a service on the member `target` (default: this one). 409 `this service is not enabled`, 409
-   * `cannot disable last central node without explicit confirmation` unless `allowDisableLastCentral=true`.
+   * Disables a service on the member `target` (default: this one). Errors:
+   * - 409 `this service is not enabled`
+   * - 409 `cannot disable last central node without explicit confirmation`, unless `allowDisableLastCentral=true`
    */
   'DELETE /1.0/service/:name': {
     params: { name: MicroOvnService };
@@ -274,11 +289,11 @@ export interface MicroOvnApi {
     response: ServiceChange;
   };
 
-  /** Certificates of this member. 500 `open <path of cacert.pem>: no such file or directory` without a CA file. */
+  /** Lists the certificates of this member. Error: 500 `open <path of cacert.pem>: no such file or directory`. */
   'GET /1.0/certificates': { params: NoParameters; query: NoParameters; body: null; response: MemberCertificates };
 
   /**
-   * Reissues one certificate of this member, or all. 400 `can't issue certificate for service 'ovnnb', service
+   * Reissues one certificate of this member, or all. Error: 400 `can't issue certificate for service 'ovnnb', service
    * is not enabled on this member, enabled services: ovn-controller, client`.
    */
   'PUT /1.0/certificates/:name': {
@@ -288,10 +303,13 @@ export interface MicroOvnApi {
     response: ReissueResult;
   };
 
-  /** Replaces the CA of the whole cluster by a new one (`null`) or by the user's own. */
+  /** Replaces the CA of the whole cluster with the one in the body. If the body is `null`, the daemon generates one. */
   'PUT /1.0/ca': { params: NoParameters; query: NoParameters; body: CertificateAuthority | null; response: CaResult };
 
-  /** Value of a key, or `null` if it is not set. 400 `config key 'foo' is not a recognized config option`. */
+  /**
+   * Returns the value of a key, or `null` if it is not set. Error: 400
+   * `config key 'foo' is not a recognized config option`.
+   */
   'GET /1.0/config': {
     params: NoParameters;
     query: { key: string };
@@ -299,7 +317,10 @@ export interface MicroOvnApi {
     response: { readonly value: string | null };
   };
 
-  /** Sets a key. 400 as above, or `configuration for key 'ovn.central-ips' not valid: <why>`. */
+  /**
+   * Sets a key. Fails with 400 if the key is unknown, or the value is invalid
+   * (`configuration for key 'ovn.central-ips' not valid: <why>`).
+   */
   'PUT /1.0/config': {
     params: NoParameters;
     query: NoParameters;
@@ -307,12 +328,12 @@ export interface MicroOvnApi {
     response: null;
   };
 
-  /** Removes a key. Succeeds if it is not set. 400 as for `GET`. */
+  /** Removes a key. Succeeds if it is not set, but fails with 400 if it is unknown. */
   'DELETE /1.0/config': { params: NoParameters; query: { key: string }; body: null; response: null };
 
   /**
-   * Schema version of the running database. 500 `failed to get OVN Northbound active schema version` (or
-   * Southbound).
+   * Returns the schema version of the running database. Error: 500 `failed to get OVN Northbound active schema version`
+   * (or Southbound).
    */
   'GET /1.0/ovsdb/schema/:database/active': {
     params: { database: OvnDatabase };
@@ -321,10 +342,7 @@ export interface MicroOvnApi {
     response: { readonly version: string };
   };
 
-  /**
-   * Schema versions that the members expect, by member name. A member that does not respond is included with its
-   * problem.
-   */
+  /** Lists the schema version that each member expects, including members that do not respond. */
   'GET /1.0/ovsdb/schema/:database/expected/all': {
     params: { database: OvnDatabase };
     query: NoParameters;

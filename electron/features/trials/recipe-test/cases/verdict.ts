@@ -8,15 +8,15 @@ import { tryNodeLoss, tryWritesInState } from '../writing/faults.ts';
 import { getKillKey, tryKillRounds, type TestedLabState } from '../writing/kill-rounds.ts';
 import type { RecipeUnderTest } from '../../scripted/recipe-under-test.ts';
 
-const lossNames = { kill: 'killed', pause: 'paused', cut: 'cut' } as const;
+const pastTenseOfAction = { kill: 'killed', pause: 'paused', cut: 'cut' } as const;
 
 /** The smallest lab in which a majority survives the loss of two nodes. */
 const largeLabNodeCount = 5;
 
-/**
- * Builds a case that verifies the headline in one state of a lab. In `state`, `shape` is the lab's size and settings,
- * `fault` names the injected fault (empty for a healthy lab), and `reach` brings a healthy lab into the state.
- */
+/** The `fault` of a healthy lab. */
+const noFault = '';
+
+/** Builds a case that brings a lab into one state, and verifies the headline there by killing nodes. */
 const buildCase = (name: string, title: string, state: TestedLabState): RecipeTestCase => ({
   id: `verdict/${name}`,
   title,
@@ -25,35 +25,35 @@ const buildCase = (name: string, title: string, state: TestedLabState): RecipeTe
 
 /** Returns the case that verifies the headline of a healthy lab with real kills. */
 export const healthyCase = (recipe: RecipeUnderTest): RecipeTestCase => ({
-  ...buildCase('healthy', 'Healthy', { shape: getLabShape(recipe), fault: '' }),
+  ...buildCase('healthy', 'Healthy', { shape: getLabShape(recipe), fault: noFault }),
   quick: true,
 });
 
 /**
- * Returns the recipe-test cases that bring a recipe folder's default lab into a degraded state (a node killed, paused
- * or disconnected, a service stopped, no quorum), and verify the headline there with real kills and writes.
+ * Returns the cases that verify the headline of a recipe folder's default lab with real kills and writes: while it is
+ * healthy, and in each degraded state (a node killed, paused or disconnected, a service stopped, no quorum).
  */
 export function stateCases(recipe: RecipeFile): readonly RecipeTestCase[] {
   const shape = getLabShape(recipe);
   const healthy = healthyCase(recipe);
   // A single-node lab has no degraded states to test, because the client needs a surviving node.
   if (shape.nodes === 1) return [healthy];
-  const { leaderless, words } = getMainDatabase(recipe);
+  const { leaderless, words: roleNames } = getMainDatabase(recipe);
   const roles = leaderless ? (['follower'] as const) : (['follower', 'leader'] as const);
   const describeRole = (role: 'leader' | 'follower') =>
-    role === 'leader' ? `the ${words.leader}` : `one ${words.follower}`;
+    role === 'leader' ? `the ${roleNames.leader}` : `one ${roleNames.follower}`;
   const lossCases = roles.flatMap((role) =>
     (['kill', 'pause', 'cut'] as const).map((action) =>
       buildCase(
-        `${role}-${lossNames[action]}`,
-        `With ${describeRole(role)} ${action === 'cut' ? 'disconnected' : lossNames[action]}`,
+        `${role}-${pastTenseOfAction[action]}`,
+        `With ${describeRole(role)} ${action === 'cut' ? 'disconnected' : pastTenseOfAction[action]}`,
         {
           shape,
           fault: action,
           reach: (context, client) => {
             // Further kills follow this loss, so it is enough to see writes work once.
-            const isFirstStep = true;
-            return tryNodeLoss(context, client, action, [client.roles.pick(role)], isFirstStep);
+            const hasLaterKill = true;
+            return tryNodeLoss(context, client, action, [client.roles.pick(role)], hasLaterKill);
           },
         },
       ),
@@ -66,9 +66,9 @@ export function stateCases(recipe: RecipeFile): readonly RecipeTestCase[] {
         fault: `stop ${name}`,
         reach: async (context, client) => {
           const node = client.roles.pick(role);
-          const what = `stop ${name} on ${client.roles.formatNode(node)}`;
+          const faultTitle = `stop ${name} on ${client.roles.formatNode(node)}`;
           await stopServices(client.lab, [node], [name]);
-          await tryWritesInState(context, client, what);
+          await tryWritesInState(context, client, faultTitle);
         },
       }),
     ),
@@ -88,8 +88,8 @@ function quorumCases(recipe: RecipeFile): readonly RecipeTestCase[] {
   if (!recipe.databases.some(({ kind }) => kind === 'majority')) return [];
   const shape = getLabShape(recipe);
   const killMajority = (context: CaseContext, client: CanaryClient) => {
-    // Register this kill, so that the healthy case does not repeat it.
-    context.triedKills.set(getKillKey({ shape, fault: '' }, client, pickNodesToLoseQuorum(client)), context.id);
+    // The healthy case would try the same kill. Register it, so that it is not repeated.
+    context.triedKills.set(getKillKey({ shape, fault: noFault }, client, pickNodesToLoseQuorum(client)), context.id);
     return tryNodeLoss(context, client, 'kill', pickNodesToLoseQuorum(client));
   };
   const killMajorityAndRestartRest = async (context: CaseContext, client: CanaryClient) => {
@@ -118,14 +118,17 @@ function quorumCases(recipe: RecipeFile): readonly RecipeTestCase[] {
 export function variantCases(recipe: RecipeFile): readonly RecipeTestCase[] {
   const flippedSettingCases = recipe.settings.flatMap(({ key, type, default: defaultValue }) => {
     if (type !== 'boolean') return [];
-    const shape = getLabShape(recipe, null, { [key]: !defaultValue });
-    return [buildCase(`${key}-${!defaultValue}`, `Healthy, with ${key}=${!defaultValue}`, { shape, fault: '' })];
+    const shape = getLabShape(recipe, /* nodeCount */ null, { [key]: !defaultValue });
+    return [buildCase(`${key}-${!defaultValue}`, `Healthy, with ${key}=${!defaultValue}`, { shape, fault: noFault })];
   });
   const { min, max, default: defaultNodeCount } = recipe.nodes;
   if (min > largeLabNodeCount || max < largeLabNodeCount || defaultNodeCount === largeLabNodeCount)
     return flippedSettingCases;
   return [
     ...flippedSettingCases,
-    buildCase('five-nodes', 'Healthy, with five nodes', { shape: getLabShape(recipe, largeLabNodeCount), fault: '' }),
+    buildCase('five-nodes', 'Healthy, with five nodes', {
+      shape: getLabShape(recipe, largeLabNodeCount),
+      fault: noFault,
+    }),
   ];
 }

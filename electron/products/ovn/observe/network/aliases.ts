@@ -1,9 +1,8 @@
 import { readMapColumn, readStringColumn, type OvsdbRow } from '../../../../../shared/ovsdb/rows.ts';
 
 /**
- * The keys of `external_ids` in which a cloud management system stores its own name for a row: those that
- * `ovn-nbctl show` prints after "aka", and for load balancers those of Octavia's OVN provider and of ovn-kubernetes.
- * They differ by table, since a port has `neutron:network_name` too.
+ * For each table, the keys of `external_ids` in which OpenStack or ovn-kubernetes stores its own name for a row. One
+ * list for all tables would be wrong, because a port also has the `neutron:network_name` of its switch.
  */
 const aliasKeys = {
   Logical_Switch: ['neutron:network_name'],
@@ -17,14 +16,15 @@ const aliasKeys = {
  * Returns `{}` if it has none.
  */
 export function readRowAlias(table: keyof typeof aliasKeys, row: OvsdbRow): { readonly alias?: string } {
-  const [ids, name] = [readMapColumn(row['external_ids']), readStringColumn(row['name'])];
-  const alias = aliasKeys[table].map((key) => ids.get(key)).find(Boolean) ?? findPodName(name, ids);
+  const externalIds = readMapColumn(row['external_ids']);
+  const name = readStringColumn(row['name']);
+  const alias = aliasKeys[table].map((key) => externalIds.get(key)).find(Boolean) ?? findPodName(name, externalIds);
   return alias === undefined || alias === name ? {} : { alias };
 }
 
 /** Returns `NAMESPACE/POD` for the port of a pod, which ovn-kubernetes names `NAMESPACE_POD`. */
-function findPodName(name: string, ids: ReadonlyMap<string, string>): string | undefined {
-  const namespace = ids.get('namespace') ?? '';
-  const isPod = ids.get('pod') === 'true' && name.startsWith(`${namespace}_`);
+function findPodName(name: string, externalIds: ReadonlyMap<string, string>): string | undefined {
+  const namespace = externalIds.get('namespace') ?? '';
+  const isPod = externalIds.get('pod') === 'true' && name.startsWith(`${namespace}_`);
   return isPod ? `${namespace}/${name.slice(namespace.length + 1)}` : undefined;
 }

@@ -18,20 +18,20 @@ import { sortRowsByName, sortRowsByPriority, listLoadBalancerIds, resolveReferen
 export function readRouters(northbound: OvsdbTables, southboundIndex: SouthboundIndex): readonly LogicalRouter[] {
   return sortRowsByName(
     [...northbound.table('Logical_Router')].map(([id, row]): LogicalRouter => {
-      const rows = (table: string, column: string) => resolveReferences(northbound, table, row[column]);
+      const readReferencedRows = (table: string, column: string) => resolveReferences(northbound, table, row[column]);
       const ports = sortRowsByName(
-        rows('Logical_Router_Port', 'ports').map((port) => readPort(port, northbound, southboundIndex)),
+        readReferencedRows('Logical_Router_Port', 'ports').map((port) => readPort(port, northbound, southboundIndex)),
       );
       const pinnedChassis = readMapColumn(row['options']).get('chassis');
-      const routes = rows('Logical_Router_Static_Route', 'static_routes').map(readRoute);
-      const policies = rows('Logical_Router_Policy', 'policies').map(([uuid, policy]) => ({
+      const staticRoutes = readReferencedRows('Logical_Router_Static_Route', 'static_routes').map(readStaticRoute);
+      const policies = readReferencedRows('Logical_Router_Policy', 'policies').map(([uuid, policy]) => ({
         id: uuid,
         priority: readIntegerColumn(policy['priority']),
         match: readStringColumn(policy['match']),
         action: readStringColumn(policy['action']),
         nextHops: [...readStringsColumn(policy['nexthop']), ...readStringsColumn(policy['nexthops'])],
       }));
-      const nat = rows('NAT', 'nat').map(([uuid, rule]) => ({
+      const natRules = readReferencedRows('NAT', 'nat').map(([uuid, rule]) => ({
         id: uuid,
         type: readStringColumn(rule['type']),
         logicalIp: readStringColumn(rule['logical_ip']),
@@ -45,9 +45,12 @@ export function readRouters(northbound: OvsdbTables, southboundIndex: Southbound
         enabled: readBooleanColumn(row['enabled']) !== false,
         pinnedTo: pinnedChassis === undefined ? null : southboundIndex.locateChassis(pinnedChassis),
         ports,
-        routes: [...ports.flatMap(connectedRoutes), ...routes.toSorted((a, b) => compareNames(a.prefix, b.prefix))],
+        routes: [
+          ...ports.flatMap(listConnectedRoutes),
+          ...staticRoutes.toSorted((a, b) => compareNames(a.prefix, b.prefix)),
+        ],
         policies: sortRowsByPriority(policies),
-        nat: nat.toSorted((a, b) => compareNames(`${a.type} ${a.logicalIp}`, `${b.type} ${b.logicalIp}`)),
+        nat: natRules.toSorted((a, b) => compareNames(`${a.type} ${a.logicalIp}`, `${b.type} ${b.logicalIp}`)),
         loadBalancers: listLoadBalancerIds(northbound, row),
       };
     }),
@@ -63,10 +66,11 @@ function readPort(
   const name = readStringColumn(row['name']);
   // If a port has an HA chassis group, ovn-northd ignores its `gateway_chassis`.
   const [group] = resolveReferences(northbound, 'HA_Chassis_Group', row['ha_chassis_group']);
+  const [, groupRow] = group ?? [];
   const gatewayRows =
-    group === undefined
+    groupRow === undefined
       ? resolveReferences(northbound, 'Gateway_Chassis', row['gateway_chassis'])
-      : resolveReferences(northbound, 'HA_Chassis', group[1]['ha_chassis']);
+      : resolveReferences(northbound, 'HA_Chassis', groupRow['ha_chassis']);
   return {
     id,
     name,
@@ -82,13 +86,13 @@ function readPort(
         ),
       )
       .toSorted((a, b) => b.priority - a.priority || compareNames(a.chassis, b.chassis)),
-    // The gateway is active where its chassis-redirect port `cr-NAME` is bound.
+    // The gateway is active on the chassis to which its chassis-redirect port `cr-NAME` is bound.
     activeOn: southboundIndex.binding(`cr-${name}`)?.place ?? null,
   };
 }
 
 /** Returns the implicit routes of a router port: one to each subnet in which the port has an address. */
-function connectedRoutes({ id, name, networks }: RouterPort): readonly Route[] {
+function listConnectedRoutes({ id, name, networks }: RouterPort): readonly Route[] {
   const subnets = networks.map(getSubnet).filter((subnet) => subnet !== null);
   return subnets.map((prefix) => ({
     id,
@@ -101,7 +105,7 @@ function connectedRoutes({ id, name, networks }: RouterPort): readonly Route[] {
   }));
 }
 
-function readRoute([id, row]: readonly [string, OvsdbRow]): Route {
+function readStaticRoute([id, row]: readonly [string, OvsdbRow]): Route {
   return {
     id,
     kind: 'static',

@@ -2,10 +2,7 @@ import { LabError } from '../../../../../shared/errors.ts';
 
 /** A read-only command to run on a node of a Pacemaker cluster, e.g. a simulation. */
 export interface ClusterQueryRequest {
-  /**
-   * The key under which the result is cached. As long as the cluster does not change, the same label has the same
-   * result.
-   */
+  /** As long as the cluster does not change, queries with the same key have the same result. */
   readonly label: string;
   readonly words: readonly string[];
   readonly stdin?: string;

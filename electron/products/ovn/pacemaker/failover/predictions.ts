@@ -5,16 +5,16 @@ import { getQuorum } from '../../../../../shared/verdict/quorum.ts';
 import type { FailoverForecast, FailoverObstacle } from './forecast.ts';
 import { adviseObstacleRemoval, describeBlockedTakeover, describeFailoverObstacle } from './obstacle-messages.ts';
 
-/** What is known about Pacemaker's next failover. */
+/** The latest forecast of Pacemaker's next failover, or why there is none. */
 export interface FailoverOutlook {
   readonly forecast: FailoverForecast | null;
-  /** Why there is no forecast. Null if there is one, or the first one is still being made. */
+  /** The error that prevented the forecast. Null if there is a forecast, or the first one is still being made. */
   readonly failure: Quote | null;
 }
 
 /**
- * Adds to a database's view what Pacemaker would do after node failures, and which backups could not take over. A
- * forecast from before the last failover is ignored.
+ * Adds Pacemaker's forecast to a database's view: which backups could not take over, and one prediction for each set of
+ * lost nodes (`without`). A prediction has the new `active` node, or the reason why the failover `fails`.
  */
 export function addFailoverPredictions(database: DatabaseView, { forecast, failure }: FailoverOutlook): DatabaseView {
   const { leader } = getQuorum(database);
@@ -25,15 +25,17 @@ export function addFailoverPredictions(database: DatabaseView, { forecast, failu
       ...database,
       predictions: [{ without: [leader], fails: 'It is not known what Pacemaker would do' }, ...existingPredictions],
     };
+  // Ignore a forecast from before the last failover.
   if (forecast?.active !== leader) return database;
   const predictions = forecast.losses.map(({ lostNodes, active, obstacle }): FailoverPrediction => {
     if (obstacle !== undefined) return { without: lostNodes, fails: describeFailoverObstacle(obstacle) };
     return { without: lostNodes, ...(active == null ? {} : { active }) };
   });
-  // A backup with an obstacle of its own is impaired. With any other obstacle, it only gets the note `passedOver`.
+  // A backup that cannot take over is marked as impaired if its obstacle deserves a warning. Otherwise it only gets a
+  // note.
   const replicas = database.replicas.map((replica): Replica => {
     const { node } = replica;
-    const obstacle = forecast.passedOver.find((one) => one.node === node)?.obstacle;
+    const obstacle = forecast.passedOver.find((backup) => backup.node === node)?.obstacle;
     if (obstacle === undefined) return replica;
     const message = describeBlockedTakeover(node, obstacle);
     if (!isNodeSpecificObstacle(forecast, obstacle)) return { ...replica, passedOver: message };
@@ -42,17 +44,15 @@ export function addFailoverPredictions(database: DatabaseView, { forecast, failu
   return { ...database, predictions: [...predictions, ...existingPredictions], replicas };
 }
 
-/**
- * Whether the obstacle that keeps a backup from taking over deserves a warning about that node.
- * - If there is nothing to repair, it does not: the server only has to start.
- * - If no node at all could take over from the active one, the cluster gets one warning instead. The backup then only
- *   gets its own if a repair concerns individual nodes (`isPerNode`).
- * - Otherwise it does.
- */
+/** Whether the obstacle that keeps a backup from taking over deserves a warning about that node. */
 export function isNodeSpecificObstacle({ losses, active }: FailoverForecast, { repairs }: FailoverObstacle): boolean {
+  // With nothing to repair, the server only has to start.
   if (repairs?.length === 0) return false;
-  const blocksEveryFailover = losses.some(
-    ({ lostNodes, obstacle }) => lostNodes.join() === active && obstacle !== undefined,
-  );
-  return !blocksEveryFailover || repairs?.some(({ isPerNode }) => isPerNode === true) === true;
+  const blocksEveryFailover = losses.some(({ lostNodes, obstacle }) => {
+    const losesOnlyActiveNode = lostNodes.join() === active;
+    return losesOnlyActiveNode && obstacle !== undefined;
+  });
+  if (!blocksEveryFailover) return true;
+  // The whole cluster gets one warning. The node only gets another if a repair concerns individual nodes.
+  return repairs?.some(({ isPerNode }) => isPerNode === true) === true;
 }

@@ -20,7 +20,7 @@ export type SchedulerOutcome = {
       readonly works: true;
       /** The promoted node. */
       readonly active: string;
-      /** Whether another node has the same score, and could be promoted instead. */
+      /** Whether another node has the same promotion score, and could be promoted instead. */
       readonly isTie: boolean;
     }
   | {
@@ -46,19 +46,21 @@ export interface SchedulerOptions {
 const backupScore = '5';
 
 /**
- * Runs Pacemaker's scheduler (`crm_simulate`) on one state of a cluster, to find out what it would do after failures. A
- * *repair* reverts one setting or failure in a copy of the CIB, so that a simulation shows whether it was the obstacle.
+ * Runs Pacemaker's scheduler (`crm_simulate`) on one state of a cluster, to find out what it would do after failures.
  * The simulating methods throw LabError if Pacemaker's tools fail.
  */
 export class PacemakerScheduler {
-  /** The settings and failures that could be reverted in this state. */
+  /**
+   * Each repair reverts one setting or failure in the CIB. A simulation with a repair shows whether that was the
+   * obstacle.
+   */
   readonly repairs: readonly ConfigurationRepair[];
   /** The resources for virtual IP addresses, which must run on the promoted node. Empty with a load balancer. */
-  readonly #addresses: readonly string[];
+  readonly #addressResources: readonly string[];
 
   constructor(private readonly options: SchedulerOptions) {
-    this.#addresses = listAddressResources(parseCib(options.cib), options.resource);
-    this.repairs = findCibRepairs(this.#parseCibXml(), this.#addresses);
+    this.#addressResources = listAddressResources(parseCib(options.cib), options.resource);
+    this.repairs = findCibRepairs(this.#parseCibXml(), this.#addressResources);
   }
 
   /** Simulates the failure of these nodes. */
@@ -66,17 +68,16 @@ export class PacemakerScheduler {
     return this.#simulate(`without ${nodes.join(' ')}`, this.options.cib, nodes);
   }
 
-  /**
-   * Simulates the failure of these nodes after some of the {@link repairs}, and after the servers that can then start
-   * have reported their scores.
-   */
+  /** Simulates the failure of these nodes in a copy of the CIB to which some of the {@link repairs} were applied. */
   simulateAfterRepairs(nodes: readonly string[], repairs: readonly ConfigurationRepair[]): Promise<SchedulerOutcome> {
     const commands = repairs.map(({ command }) => command);
     const cib = this.#parseCibXml();
-    for (const repair of findCibRepairs(cib, this.#addresses)) if (commands.includes(repair.command)) repair.apply();
-    this.#addScores(cib);
-    const label = `without ${nodes.join(' ')}, after: ${commands.join('; ')}`;
-    return this.#simulate(label, new XMLSerializer().serializeToString(cib), nodes);
+    // A repair changes the XML tree in which it was found, so the repairs must be found again in the copy.
+    for (const repair of findCibRepairs(cib, this.#addressResources))
+      if (commands.includes(repair.command)) repair.apply();
+    this.#addBackupScores(cib);
+    const cacheKey = `without ${nodes.join(' ')}, after: ${commands.join('; ')}`;
+    return this.#simulate(cacheKey, new XMLSerializer().serializeToString(cib), nodes);
   }
 
   /**
@@ -85,32 +86,38 @@ export class PacemakerScheduler {
    */
   judge(placements: readonly ResourcePlacement[]): { readonly active: string } | { readonly predictedAction: string } {
     const listNodes = (resource: string, role: string) =>
-      placements.filter((one) => one.resource === resource && one.role === role).map(({ node }) => node);
+      placements
+        .filter((placement) => placement.resource === resource && placement.role === role)
+        .map(({ node }) => node);
     const promoted = listNodes(this.options.resource, 'Promoted').toSorted();
     const [active] = promoted;
     if (active === undefined) return { predictedAction: 'promote no server' };
     if (promoted.length > 1) return { predictedAction: `have ${formatList(promoted)} promoted at the same time` };
-    const [address] = this.#addresses;
-    const holders = this.#addresses.flatMap((one) => listNodes(one, 'Started'));
-    if (address === undefined || holders.includes(active)) return { active };
-    return { predictedAction: `promote ${active}, but run ${address} on ${formatList(holders) || 'no node'}` };
+    const [addressResource] = this.#addressResources;
+    const addressNodes = this.#addressResources.flatMap((placement) => listNodes(placement, 'Started'));
+    if (addressResource === undefined || addressNodes.includes(active)) return { active };
+    return {
+      predictedAction: `promote ${active}, but run ${addressResource} on ${formatList(addressNodes) || 'no node'}`,
+    };
   }
 
-  /**
-   * Simulates the failure of the nodes in `without`, checks that any fencing could succeed, and judges the result.
-   * @param label the key under which the result is cached
-   * @param stdin the XML of the CIB
-   */
-  async #simulate(label: string, stdin: string, without: readonly string[]): Promise<SchedulerOutcome> {
+  /** Simulates the failure of these nodes, checks that any fencing could succeed, and judges the result. */
+  async #simulate(cacheKey: string, cibXml: string, failedNodes: readonly string[]): Promise<SchedulerOutcome> {
     const { runQuery, node, resource } = this.options;
-    const result = await runRequiredQuery(runQuery, { label, words: buildCrmSimulateArgv(without), stdin });
-    const { before, after, fences, favourites, complaints } = parseCrmSimulation(result, without);
-    const fencingFailure = await this.#findFencingFailure(fences, without);
+    const result = await runRequiredQuery(runQuery, {
+      label: cacheKey,
+      words: buildCrmSimulateArgv(failedNodes),
+      stdin: cibXml,
+    });
+    const { before, after, fences, favourites, complaints } = parseCrmSimulation(result, failedNodes);
+    const fencingFailure = await this.#findFirstFencingFailure(fences, failedNodes);
     // While Pacemaker waits for a fencing that cannot succeed, the resources stay where they are.
     const placements = fencingFailure === null ? after : before;
     const judgement = this.judge(placements);
     const commonFields = {
-      servingNodes: placements.filter((one) => one.resource === resource).map((one) => one.node),
+      servingNodes: placements
+        .filter((placement) => placement.resource === resource)
+        .map((placement) => placement.node),
       quotes: [
         ...(fencingFailure?.quote === undefined ? [] : [fencingFailure.quote]),
         ...complaints.map((text) => ({ node, text })),
@@ -124,19 +131,21 @@ export class PacemakerScheduler {
           fencingFailure === null ? judgement.predictedAction : `wait for the fencing of ${fencingFailure.target}`,
       };
     const { active } = judgement;
-    const wasPromoted = before.some((one) => one.node === active && one.role === 'Promoted');
-    // `favourites` are the nodes with the highest promotion score.
+    const wasPromoted = before.some((placement) => placement.node === active && placement.role === 'Promoted');
     const isTie = !wasPromoted && favourites.some((favourite) => favourite !== active);
     return { ...commonFields, works: true, active, isTie };
   }
 
   /** Returns why the surviving nodes could not fence one of the targets, or null if they could fence all. */
-  async #findFencingFailure(targets: readonly string[], without: readonly string[]): Promise<FencingFailure | null> {
+  async #findFirstFencingFailure(
+    targets: readonly string[],
+    failedNodes: readonly string[],
+  ): Promise<FencingFailure | null> {
     const { runQuery, online } = this.options;
-    const remaining = online.filter((node) => !without.includes(node) && !targets.includes(node));
+    const survivors = online.filter((node) => !failedNodes.includes(node) && !targets.includes(node));
     for (const target of targets) {
-      const problem = await findFencingFailure(runQuery, this.#parseCibXml(), target, remaining);
-      if (problem !== null) return problem;
+      const failure = await findFencingFailure(runQuery, this.#parseCibXml(), target, survivors);
+      if (failure !== null) return failure;
     }
     return null;
   }
@@ -146,20 +155,24 @@ export class PacemakerScheduler {
   }
 
   /**
-   * Gives a backup's promotion score to each node that has none. A simulation runs no agent, so a server that it starts
-   * would get no score, and would not be promoted.
+   * Gives a backup's promotion score to each node that has none. Only OVN's agent sets scores, and a simulation does
+   * not run it. Without a score, a server that the simulation starts would never be promoted.
    */
-  #addScores(cib: Element): void {
-    const name = `master-${this.options.resource}`;
-    for (const state of xmlChildren(xmlChild(cib, 'status'), 'node_state')) {
-      if (xmlDescendants(state, 'nvpair').some((pair) => xmlAttribute(pair, 'name') === name)) continue;
-      const id = xmlAttribute(state, 'id');
+  #addBackupScores(cib: Element): void {
+    const scoreAttribute = `master-${this.options.resource}`;
+    for (const nodeState of xmlChildren(xmlChild(cib, 'status'), 'node_state')) {
+      if (xmlDescendants(nodeState, 'nvpair').some((pair) => xmlAttribute(pair, 'name') === scoreAttribute)) continue;
+      const id = xmlAttribute(nodeState, 'id');
       const attributes =
-        xmlChild(state, 'transient_attributes') ?? appendXmlElement(state, 'transient_attributes', { id });
-      const set =
+        xmlChild(nodeState, 'transient_attributes') ?? appendXmlElement(nodeState, 'transient_attributes', { id });
+      const attributeSet =
         xmlChild(attributes, 'instance_attributes') ??
         appendXmlElement(attributes, 'instance_attributes', { id: `status-${id}` });
-      appendXmlElement(set, 'nvpair', { id: `status-${id}-${name}`, name, value: backupScore });
+      appendXmlElement(attributeSet, 'nvpair', {
+        id: `status-${id}-${scoreAttribute}`,
+        name: scoreAttribute,
+        value: backupScore,
+      });
     }
   }
 }

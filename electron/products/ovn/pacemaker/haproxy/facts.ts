@@ -17,7 +17,7 @@ export interface BalancerFacts {
   readonly node: string;
   /** The node's state as the engine reports it, or null if there is no such container. */
   readonly state: NodeState | null;
-  /** Whether the engine has disconnected it from the network of the clients. */
+  /** Whether the node is disconnected from the clients' network. */
   readonly cut: boolean;
   /** Whether HAProxy responds. */
   readonly answers: boolean;
@@ -26,7 +26,7 @@ export interface BalancerFacts {
   /** Whether the node responds, but HAProxy does not run on it. */
   readonly absent: boolean;
   readonly lastAnswerAt: Millis | null;
-  /** The backends in the last response, even while there are no new ones. */
+  /** The backends in HAProxy's last response. */
   readonly stats: readonly WatchedBackend[];
 }
 
@@ -38,6 +38,7 @@ export function describeBalancerProblem({ state, cut, answers, asking, absent }:
   if (state === null || state === 'gone') return 'is gone';
   if (state === 'paused') return 'is paused';
   if (state === 'stopped' || state === 'created') return 'does not run';
+  // The engine cannot reach the node, so the state of HAProxy is unknown.
   if (state === 'unreachable') return null;
   if (cut) return 'is cut off';
   if (answers || asking) return null;

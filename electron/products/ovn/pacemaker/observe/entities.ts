@@ -14,34 +14,43 @@ import { explainResourcePlacement } from './placement.ts';
 
 /**
  * Converts the nodes' reports into entities, the objects that Quorate displays: one for each Pacemaker resource,
- * including the virtual IP address. An entity has a state, the nodes that it is `on`, and *facts*, which are labelled
- * lines of detail.
- * @param reasons the configuration (CIB) and scores that explain the placement; null until they have been read, which
- *   happens after each change
- * @param lastCib the previous configuration. It supplies the address while `reasons` is null
+ * including the virtual IP address. An entity's *facts* are labelled lines of detail.
+ * @param placementInputs the configuration (CIB) and scores that explain the placement. Null while they are read again
+ *   after a change
+ * @param lastCib the previous configuration, which supplies the IP address meanwhile
  */
 export function buildPacemakerEntities(
   reports: readonly NodeReport[],
-  reasons: PlacementInputs | null,
+  placementInputs: PlacementInputs | null,
   lastCib: Cib | null = null,
 ): readonly EntityView[] {
-  const mon = chooseBestReport(reports)?.clusterView?.pacemaker ?? null;
-  if (mon === null) return storedEntities(reports);
+  const clusterStatus = chooseBestReport(reports)?.clusterView?.pacemaker ?? null;
+  if (clusterStatus === null) return buildEntitiesFromDisk(reports);
   const roles = listReportedRoles(reports);
-  return [...groupInstancesByResource(mon.instances)].map(([resource, instances]) => {
+  return [...groupInstancesByResource(clusterStatus.instances)].map(([resource, instances]) => {
     const [firstInstance] = instances;
     const agent = firstInstance?.agent ?? '';
-    const configured = (reasons?.cib ?? lastCib)?.resources.find(({ id }) => id === resource);
-    const ip = configured?.parameters['ip'];
-    const resourceRoles = roles.filter((one) => one.resource === resource);
+    const resourceConfig = (placementInputs?.cib ?? lastCib)?.resources.find(({ id }) => id === resource);
+    const ip = resourceConfig?.parameters['ip'];
+    const resourceRoles = roles.filter((role) => role.resource === resource);
     const primaryPlacement =
       resourceRoles.find(({ role }) => role === 'Promoted') ?? resourceRoles.find(({ role }) => role === 'Started');
-    const { cib, scores } = reasons ?? { cib: null, scores: null };
+    const { cib, scores } = placementInputs ?? { cib: null, scores: null };
     const placementExplanation =
       primaryPlacement === undefined || cib === null || scores === null
         ? null
-        : explainResourcePlacement(resource, primaryPlacement.node, { cib, scores, mon });
-    const failures = mon.failures.filter(({ key }) => key.startsWith(`${resource}_`));
+        : explainResourcePlacement(resource, primaryPlacement.node, { cib, scores, mon: clusterStatus });
+    const failCountsText = clusterStatus.history
+      .filter((entry) => entry.resource === resource && entry.failCount > 0)
+      .map(({ node, failCount, blocked }) => `${blocked ? 'blocked after a failure' : failCount} on ${node}`)
+      .join(', ');
+    const failuresText = clusterStatus.failures
+      .filter(({ key }) => key.startsWith(`${resource}_`))
+      .map(({ task, node, result, reason, at }) => {
+        const reasonSuffix = reason === '' ? '' : ` (${reason})`;
+        return `${task} on ${node}: ${result}${reasonSuffix} at ${at}`;
+      })
+      .join('; ');
     return {
       kind: agent.endsWith(':IPaddr2') ? 'address' : 'resource',
       name: resource,
@@ -53,27 +62,13 @@ export function buildPacemakerEntities(
           ? resourceRoles.map(({ node, role }) => ({ node, state: role }))
           : listAddressHolders(reports, resourceRoles, ip),
       facts: [
-        ...fact('Address', ip, 'address'),
-        ...fact('Agent', agent),
-        ...fact('Clone', firstInstance?.clone ?? undefined, 'clone'),
-        ...explanatoryFact('Why here', placementExplanation ?? undefined, 'placement'),
-        ...describeConstraints(cib, [resource, firstInstance?.clone]),
-        ...explanatoryFact(
-          'Fail count',
-          mon.history
-            .filter((one) => one.resource === resource && one.failCount > 0)
-            .map(({ node, failCount, blocked }) => `${blocked ? 'blocked after a failure' : failCount} on ${node}`)
-            .join(', '),
-        ),
-        ...explanatoryFact(
-          'Failed',
-          failures
-            .map(({ task, node, result, reason, at }) => {
-              const why = reason === '' ? '' : ` (${reason})`;
-              return `${task} on ${node}: ${result}${why} at ${at}`;
-            })
-            .join('; '),
-        ),
+        ...buildFact('Address', ip, 'address'),
+        ...buildFact('Agent', agent),
+        ...buildFact('Clone', firstInstance?.clone ?? undefined, 'clone'),
+        ...buildExplanatoryFact('Why here', placementExplanation ?? undefined, 'placement'),
+        ...buildConstraintsFact(cib, [resource, firstInstance?.clone]),
+        ...buildExplanatoryFact('Fail count', failCountsText),
+        ...buildExplanatoryFact('Failed', failuresText),
         ...(firstInstance?.managed === false ? [{ label: 'Managed', value: 'no' }] : []),
       ],
     };
@@ -81,17 +76,17 @@ export function buildPacemakerEntities(
 }
 
 /**
- * Returns the resources in the configuration on disk, for when Pacemaker responds on no node. If it does not run at
- * all, they are stopped. If it runs but does not respond, their state is unknown.
+ * Builds the entities from the configuration on disk, for when Pacemaker responds on no node. If it does not run at
+ * all, the resources are stopped. If it runs but does not respond, their state is unknown.
  */
-function storedEntities(reports: readonly NodeReport[]): readonly EntityView[] {
+function buildEntitiesFromDisk(reports: readonly NodeReport[]): readonly EntityView[] {
   const isUnresponsive = listUnresponsivePacemakers(reports).length > 0;
-  const stored = reports.flatMap(({ answers, clusterView }) =>
+  const storedCibs = reports.flatMap(({ answers, clusterView }) =>
     answers && clusterView !== null ? (clusterView.storedCib ?? []) : [],
   );
-  // The nodes' copies can differ, so the most complete one is used.
+  // The nodes' configurations can differ, so the most complete one is used.
   const countEntries = ({ resources, constraints }: Cib) => resources.length + constraints.length;
-  const [cib] = stored.toSorted((a, b) => countEntries(b) - countEntries(a));
+  const [cib] = storedCibs.toSorted((a, b) => countEntries(b) - countEntries(a));
   return (cib?.resources ?? []).map(({ id, clone, agent, parameters }) => ({
     kind: agent.endsWith(':IPaddr2') ? 'address' : 'resource',
     name: id,
@@ -99,49 +94,51 @@ function storedEntities(reports: readonly NodeReport[]): readonly EntityView[] {
     pending: !isUnresponsive,
     on: [],
     facts: [
-      ...fact('Address', parameters['ip'], 'address'),
-      ...fact('Agent', agent),
-      ...fact('Clone', clone ?? undefined, 'clone'),
-      ...describeConstraints(cib, [id, clone]),
+      ...buildFact('Address', parameters['ip'], 'address'),
+      ...buildFact('Agent', agent),
+      ...buildFact('Clone', clone ?? undefined, 'clone'),
+      ...buildConstraintsFact(cib, [id, clone]),
     ],
   }));
 }
 
 /**
- * Returns one fact that lists all constraints on a resource and its clone. The fact's `parts` name the resources that
- * it waits for, and is colocated with.
+ * Returns one fact that lists all constraints on a resource and its clone. The fact's `parts` map each relation (order
+ * or colocation) to the resource that this one depends on.
  */
-function describeConstraints(
+function buildConstraintsFact(
   cib: Cib | null | undefined,
-  names: readonly (string | null | undefined)[],
+  resourceAndCloneIds: readonly (string | null | undefined)[],
 ): readonly EntityFact[] {
-  const constraints = (cib?.constraints ?? []).filter(({ resources }) => resources.some((id) => names.includes(id)));
+  const constraints = (cib?.constraints ?? []).filter(({ resources }) =>
+    resources.some((id) => resourceAndCloneIds.includes(id)),
+  );
   // In a colocation, the first resource depends on the second. In an order, the second depends on the first.
   const dependencies = constraints.flatMap(({ relation, resources: [first = '', second = ''] }) => {
-    const [subject, other] = relation === 'colocated' ? [first, second] : [second, first];
-    return relation !== undefined && names.includes(subject) ? [[relation, other] as const] : [];
+    const [dependent, dependency] = relation === 'colocated' ? [first, second] : [second, first];
+    return relation !== undefined && resourceAndCloneIds.includes(dependent) ? [[relation, dependency] as const] : [];
   });
-  const line = constraints.map(({ text }) => text).join('; ');
-  return explanatoryFact('Constraints', line, 'constraints').map((one) => ({
-    ...one,
+  const constraintsText = constraints.map(({ text }) => text).join('; ');
+  return buildExplanatoryFact('Constraints', constraintsText, 'constraints').map((fact) => ({
+    ...fact,
     parts: Object.fromEntries(dependencies),
   }));
 }
 
 /** Returns a list with one fact, or an empty list if there is no value. */
-const fact = (label: string, value: string | undefined, id?: FactId): readonly EntityFact[] =>
+const buildFact = (label: string, value: string | undefined, id?: FactId): readonly EntityFact[] =>
   value === undefined || value === '' ? [] : [{ ...(id === undefined ? {} : { id }), label, value }];
 
-/** Like {@link fact}, but marks the fact as an explanation. */
-const explanatoryFact = (label: string, value: string | undefined, id?: FactId): readonly EntityFact[] =>
-  fact(label, value, id).map((one) => ({ ...one, explains: true }));
+/** Like {@link buildFact}, but marks the fact as an explanation. */
+const buildExplanatoryFact = (label: string, value: string | undefined, id?: FactId): readonly EntityFact[] =>
+  buildFact(label, value, id).map((fact) => ({ ...fact, explains: true }));
 
 /**
- * Returns the state of a resource: `Promoted` if any instance is, else `Started` if any is, and `Stopped` if it has no
- * instance.
+ * Returns `Promoted` if any instance of a resource is, else `Started` if any is, else the role of the first instance.
+ * Without instances, it returns `Stopped`.
  */
-function getResourceState(reported: readonly ReportedRole[]): string {
-  const roles = reported.map(({ role }) => role);
+function getResourceState(reportedRoles: readonly ReportedRole[]): string {
+  const roles = reportedRoles.map(({ role }) => role);
   return roles.find((role) => role === 'Promoted') ?? roles.find((role) => role === 'Started') ?? roles[0] ?? 'Stopped';
 }
 
@@ -152,12 +149,13 @@ function listAddressHolders(
   ip: string,
 ): EntityView['on'] {
   return reports.flatMap((report) => {
-    const reported = roles.find(({ node }) => node === report.node);
+    const reportedRole = roles.find(({ node }) => node === report.node);
     const hasAddress = report.answers && report.clusterView?.addresses.includes(ip) === true;
-    if (reported === undefined && !hasAddress) return [];
-    const isAddressMissing = reported !== undefined && report.answers && !hasAddress;
+    if (reportedRole === undefined && !hasAddress) return [];
+    const isAddressMissing = reportedRole !== undefined && report.answers && !hasAddress;
     let state = 'has the address';
-    if (reported !== undefined) state = isAddressMissing ? `${reported.role}, not on an interface` : reported.role;
+    if (reportedRole !== undefined)
+      state = isAddressMissing ? `${reportedRole.role}, not on an interface` : reportedRole.role;
     return [
       {
         node: report.node,

@@ -13,6 +13,7 @@ import { readAuthority } from './certificates.ts';
 import { CONTROL_TIMEOUT_SECONDS, issueToken } from './cluster.ts';
 
 const SERVICES: readonly MicroOvnService[] = ['central', 'chassis', 'switch'];
+const NO_DEFAULT = null;
 
 /** The command `microovn init`, which interactively bootstraps or joins a cluster. */
 export const microOvnInitCommand: MicroOvnCommand = {
@@ -22,25 +23,22 @@ export const microOvnInitCommand: MicroOvnCommand = {
     const prompter = new Prompter(invocation);
     const { database } = await invocation.daemon.call('GET /core/1.0/ready');
     if (database === 'uninitialised') {
-      const hasFormedCluster = await initialise(invocation, prompter);
-      if (!hasFormedCluster) return;
+      const hasBootstrapped = await initialise(invocation, prompter);
+      if (!hasBootstrapped) return;
     } else invocation.out('MicroOVN has already been initialized.\n\n');
     await addServers(invocation, prompter);
   },
 };
 
-/**
- * Prompts for the settings, then bootstraps or joins. Returns whether a new cluster was formed, to which other servers
- * can be added.
- */
+/** Prompts for the settings, then bootstraps a new cluster or joins one. Returns true if it bootstrapped. */
 async function initialise({ daemon, ...environment }: MicroOvnInvocation, prompter: Prompter): Promise<boolean> {
   const addressPrompt = 'Please choose the address MicroOVN will be listening on';
   const address = appendDaemonPort(await prompter.text(addressPrompt, environment.hostAddress(), findIpAddressProblem));
   const createsCluster = await prompter.yesOrNo('Would you like to create a new MicroOVN cluster?', false);
-  const services = await askServices(prompter);
+  const services = await promptForServices(prompter);
   if (!createsCluster) {
-    const token = await prompter.text('Please enter your join token', null, validateNotEmpty);
-    const options = { ...services, ...(await askEncapsulation(prompter)) };
+    const token = await prompter.text('Please enter your join token', NO_DEFAULT, validateNotEmpty);
+    const options = { ...services, ...(await promptForEncapsulation(prompter)) };
     const body = { action: 'join', name: environment.hostName(), address, token, ...options } as const;
     await daemon.call('POST /core/control', { body, timeout: CONTROL_TIMEOUT_SECONDS });
     return false;
@@ -50,49 +48,53 @@ async function initialise({ daemon, ...environment }: MicroOvnInvocation, prompt
     environment.hostName(),
     findMemberNameProblem,
   );
-  const options = { ...services, ...(await askEncapsulation(prompter)), ...(await askAuthority(prompter)) };
+  const options = { ...services, ...(await promptForEncapsulation(prompter)), ...(await promptForAuthority(prompter)) };
   const body = { action: 'bootstrap', name, address, ...options } as const;
   await daemon.call('POST /core/control', { body, timeout: CONTROL_TIMEOUT_SECONDS });
   return true;
 }
 
 /**
- * Asks which services to start: a list such as `central,switch`, or `auto` alone. For `auto` the result is empty, so
- * that the daemon decides.
+ * Prompts for the services to start: a list such as `central,switch`, or `auto` alone. For `auto` the result has no
+ * `services`, so that the daemon decides.
  */
-async function askServices(prompter: Prompter): Promise<Pick<ControlOptions, 'services'>> {
+async function promptForServices(prompter: Prompter): Promise<Pick<ControlOptions, 'services'>> {
   const question =
     'Please select comma-separated list services you would like to enable on this node ' +
     '(central/chassis/switch) or let MicroOVN automatically decide (auto)';
   const acceptAnything = () => null;
   const names = (await prompter.text(question, 'auto', acceptAnything)).split(',');
-  // `auto` becomes undefined in this list.
-  const services = names.map((word) => {
-    const service = SERVICES.find((known) => known === word);
-    if (service === undefined && word !== 'auto') throw new CommandError(`invalid service selected: ${word}`);
-    return service;
-  });
-  const chosen = services.filter((service) => service !== undefined);
-  const includesAuto = chosen.length < services.length;
-  if (!includesAuto) return { services: [...new Set(chosen)] };
+  const chosenServices = names
+    .filter((name) => name !== 'auto')
+    .map((name) => {
+      const service = SERVICES.find((known) => known === name);
+      if (service === undefined) throw new CommandError(`invalid service selected: ${name}`);
+      return service;
+    });
+  const includesAuto = names.includes('auto');
+  if (!includesAuto) return { services: [...new Set(chosenServices)] };
   if (names.length > 1) throw new CommandError('cannot select multiple services when using auto');
   return {};
 }
 
-async function askEncapsulation(prompter: Prompter): Promise<Pick<ControlOptions, 'encapsulationAddress'>> {
+async function promptForEncapsulation(prompter: Prompter): Promise<Pick<ControlOptions, 'encapsulationAddress'>> {
   const question = 'Would you like to define a custom encapsulation IP address for this member?';
   if (!(await prompter.yesOrNo(question, false))) return {};
   const addressPrompt = 'Please enter the custom encapsulation IP address for this member';
-  return { encapsulationAddress: await prompter.text(addressPrompt, null, findIpAddressProblem) };
+  return { encapsulationAddress: await prompter.text(addressPrompt, NO_DEFAULT, findIpAddressProblem) };
 }
 
-async function askAuthority(prompter: Prompter): Promise<{ ca?: CertificateAuthority }> {
+async function promptForAuthority(prompter: Prompter): Promise<{ ca?: CertificateAuthority }> {
   const question =
     'Would you like to provide your own CA certificate and private key for issuing OVN TLS certificates?';
   if (!(await prompter.yesOrNo(question, false))) return {};
-  const certificate = await prompter.text('Please enter the path to the CA certificate file', null, validateNotEmpty);
-  const key = await prompter.text('Please enter the path to the CA private key file', null, validateNotEmpty);
-  return { ca: await readAuthority(certificate, key) };
+  const certificatePath = await prompter.text(
+    'Please enter the path to the CA certificate file',
+    NO_DEFAULT,
+    validateNotEmpty,
+  );
+  const keyPath = await prompter.text('Please enter the path to the CA private key file', NO_DEFAULT, validateNotEmpty);
+  return { ca: await readAuthority(certificatePath, keyPath) };
 }
 
 /** Offers to add further servers, and prints a join token for each name that the user enters. */
@@ -100,7 +102,7 @@ async function addServers({ daemon, out }: MicroOvnInvocation, prompter: Prompte
   if (!(await prompter.yesOrNo('Would you like to add additional servers to the cluster?', false))) return;
   for (;;) {
     const question = "What's the name of the new MicroOVN server? (empty to exit)";
-    const name = await prompter.text(question, null, (answer) =>
+    const name = await prompter.text(question, NO_DEFAULT, (answer) =>
       answer === '' ? null : findMemberNameProblem(answer),
     );
     if (name === '') return;
