@@ -11,7 +11,7 @@ export interface FoundNode {
   /** The node's name within its lab, e.g. `node-1`. */
   readonly node: string;
   readonly state: NodeState;
-  /** When the node was started or, if it is stopped, when it stopped. Null if that is unknown. */
+  /** When this state began. Null if the engine does not report it. */
   readonly since: Millis | null;
   /** When a stopped node was last started. Only set if its engine does not know when it stopped. */
   readonly lastStartedAt?: Millis | null;

@@ -27,10 +27,12 @@ export interface OwnerProcess {
 export const thisProcess = (): OwnerProcess => ({ host: hostname(), pid: process.pid, at: Date.now() });
 
 /**
- * Whether the owner of a record is still running on this machine. A PID can be reused, so the work must also have begun
- * after the machine started. If the PID is that of this process, the work must have begun after this process started.
+ * Whether the owner of a record is still running on this machine. Its PID may since have been given to another process.
+ * So the record only counts if it is from after the last boot or, if it has this process's PID, from after this process
+ * started.
  */
-export function isOwnerRunning({ host, pid, at }: OwnerProcess): boolean {
+export function isOwnerRunning({ host, pid, at: workBeganAt }: OwnerProcess): boolean {
   const uptimeSeconds = pid === process.pid ? process.uptime() : uptime();
-  return host === hostname() && at > Date.now() - uptimeSeconds * 1000 && isPidAlive(pid);
+  const earliestValidAt = Date.now() - uptimeSeconds * 1000;
+  return host === hostname() && workBeganAt > earliestValidAt && isPidAlive(pid);
 }

@@ -30,43 +30,43 @@ export const glyphMetrics = { size: 14, pitch: 16 } as const;
 
 /**
  * Lays out nodes in a roughly square grid.
- * @param nodes the glyphs of each node
  * @param padding the space around the glyphs of a node
  * @param gap the space between nodes
  */
 export function layOutClusterDrawing(
-  nodes: readonly (readonly GlyphKind[])[],
+  glyphsByNode: readonly (readonly GlyphKind[])[],
   padding: number,
   gap: number,
 ): ClusterDrawing {
-  const maxGlyphs = Math.max(1, ...nodes.map(({ length }) => length));
-  const box = {
+  const maxGlyphs = Math.max(1, ...glyphsByNode.map(({ length }) => length));
+  const nodeSize = {
     width: (maxGlyphs - 1) * glyphMetrics.pitch + glyphMetrics.size + 2 * padding,
     height: glyphMetrics.size + 2 * padding,
   };
-  const [columnPitch, rowPitch] = [box.width + gap, box.height + gap];
+  const [columnPitch, rowPitch] = [nodeSize.width + gap, nodeSize.height + gap];
   // With this many columns, the drawing is about as wide as it is high.
-  const squareColumns = Math.round(Math.sqrt((nodes.length * rowPitch) / columnPitch));
-  const columns = Math.min(nodes.length, Math.max(2, squareColumns));
-  const rows = Math.ceil(nodes.length / Math.max(1, columns));
-  const emptyCells = rows * columns - nodes.length;
-  const drawn = nodes.map((glyphs, index) => {
+  const columnsForSquare = Math.round(Math.sqrt((glyphsByNode.length * rowPitch) / columnPitch));
+  const columnCount = Math.min(glyphsByNode.length, Math.max(2, columnsForSquare));
+  const rowCount = Math.ceil(glyphsByNode.length / Math.max(1, columnCount));
+  const emptyCells = rowCount * columnCount - glyphsByNode.length;
+  const drawnNodes = glyphsByNode.map((glyphs, index) => {
     // All empty cells are in the top row, half of them on each side.
-    const isTop = index < columns - emptyCells;
-    const column = isTop ? index + emptyCells / 2 : (index + emptyCells) % columns;
-    const row = isTop ? 0 : Math.floor((index + emptyCells) / columns);
+    const isInTopRow = index < columnCount - emptyCells;
+    const column = isInTopRow ? index + emptyCells / 2 : (index + emptyCells) % columnCount;
+    const row = isInTopRow ? 0 : Math.floor((index + emptyCells) / columnCount);
     return { x: column * columnPitch, y: row * rowPitch, glyphs };
   });
   return {
-    nodes: drawn,
-    box,
-    width: Math.max(0, columns * columnPitch - gap),
-    height: Math.max(0, rows * rowPitch - gap),
+    nodes: drawnNodes,
+    box: nodeSize,
+    width: Math.max(0, columnCount * columnPitch - gap),
+    height: Math.max(0, rowCount * rowPitch - gap),
   };
 }
 
 /**
- * Returns the role glyphs of a recipe's default lab, for the database that clients write to. At most 5 nodes are drawn.
+ * Returns the role glyphs of a recipe's default lab, for the database that drills write to, or else the first one. At
+ * most 5 nodes are drawn.
  */
 export function getRecipeGlyphs(
   recipe: Pick<RecipeInfo, 'databases' | 'defaultNodes'> & { readonly drills?: { readonly database: string } },

@@ -26,6 +26,7 @@
   aria-hidden={name === undefined ? 'true' : undefined}
 >
   <use class="moving" href="#m-{kind}" />
+  <!-- The styles show this instead of the spinner if the user prefers reduced motion. -->
   {#if kind === 'run'}<use class="still" href="#m-run-still" />{/if}
 </svg>
 

@@ -1,7 +1,7 @@
 /** The result of a proof. */
 export interface Proof {
   readonly lab: string;
-  /** The headline with which it began. */
+  /** The headline when the proof began. */
   readonly headline: string;
   /** Title of the database that the test client writes to. */
   readonly database: string;
@@ -17,7 +17,10 @@ export interface Proof {
   readonly restarted: readonly string[];
   /** One sentence for each time that the snapshot was restored, with the reason. A restore restarts all nodes. */
   readonly restores: readonly string[];
-  /** The observed differences from the lab's initial state, a sentence each. Null until the lab is restored. */
+  /**
+   * The observed differences from the lab's initial state, a sentence each. Null until the lab has been rolled back at
+   * the end.
+   */
   readonly changes: readonly string[] | null;
 }
 
@@ -27,13 +30,16 @@ export interface TrialResult {
   /** The headline just before the kill. It can differ from the one with which the proof began. */
   readonly headline: string;
   /**
-   * Whether this headline said that clients can write without the node. If `happened` is `no-first-write`: whether it
-   * said that they can write with the node still running.
+   * Whether the headline said that clients can write without the node. If `happened` is `no-first-write`, it is instead
+   * whether the headline said that they can write with the node still running.
    */
   readonly predicted: boolean;
-  /** Why the headline predicted no writes, without a full stop. Null if `predicted`. */
+  /** Why the headline predicted that writes fail, without a full stop. Null if `predicted` is true. */
   readonly reason: string | null;
-  /** Set if the reason depends on which replica takes over, so writes that continue do not refute it. */
+  /**
+   * Set if writes were only predicted to fail for some choices of the replica that takes over. Writes that continue
+   * then do not refute the headline.
+   */
   readonly maybe?: true;
   readonly happened: Happened;
   readonly judgement: Judgement;
@@ -65,6 +71,6 @@ export type Judgement = 'right' | 'too-much' | 'too-careful';
 /** A node that is not killed. */
 export interface SkippedNode {
   readonly node: string;
-  /** Without a full stop, e.g. `it is paused`. */
+  /** Why it is not killed, without a full stop, e.g. `it is paused`. */
   readonly why: string;
 }

@@ -21,7 +21,7 @@ export interface ImagesOptions {
   readonly engine: Engine;
   /** The folder with one build context per image: `resources/images`. */
   readonly resources: string;
-  /** The images that have no folder in `resources`, such as those of recipe folders. */
+  /** The images that have no folder in `imagesFolder`, such as those of recipe folders. */
   readonly externalSources?: ExternalImageSources;
   readonly platform?: NodeJS.Platform;
   readonly isRoot?: boolean;
@@ -45,7 +45,7 @@ export class Images {
   private readonly bootstrapOptions: Pick<BaseImageOptions, 'canBootstrap' | 'isRoot'>;
   private readonly scheduler = new BuildScheduler();
   private readonly sharedBuildsByEngine = new Map<Engine, SharedWork<string>>();
-  /** The images being built. A name appears once for each caller that builds it. */
+  /** The names of the images that have the state `building`. A name appears once for each caller that builds it. */
   private readonly building: string[] = [];
   /**
    * The error of the last failed build of each image. Only the image whose own build failed is recorded, not its
@@ -68,8 +68,8 @@ export class Images {
   }
 
   /**
-   * Returns the tag of an image: `quorate/<name>:<8 hex digits>`, a hash of its files and its parent's tag. For
-   * `base:trixie` it is always `quorate/base:trixie`, even if `ensure` would use Debian's own image.
+   * Returns the tag of an image: `quorate/<name>:<8 hex digits>`, a hash of its files and its parent's tag. A base
+   * image has a fixed tag, e.g. `quorate/base:trixie`, even if `ensure` falls back on Debian's official image.
    * @throws LabError 'input/unknown'
    */
   async tag(name: string): Promise<string> {
@@ -80,8 +80,8 @@ export class Images {
   }
 
   /**
-   * Returns the state of an image: `ready`, `to-build`, `building` while this process builds the image or an ancestor
-   * on its behalf, or `unknown` if the engine is unreachable.
+   * Returns the state of an image: `ready`, `to-build`, `building`, or `unknown` if the engine is unreachable. An image
+   * is also `building` while this process builds an ancestor for it.
    * @throws LabError 'input/unknown'
    */
   async state(name: string): Promise<ImageState> {
@@ -208,7 +208,7 @@ export class Images {
     return results;
   }
 
-  /** Removes an image. Returns `''` on success, or else the reason, e.g. that a container has started to use it. */
+  /** Removes an image. Returns why that failed, e.g. because a container has started to use it, or `''` on success. */
   private async remove(tag: string): Promise<string> {
     try {
       await this.engine.images.remove(tag);
@@ -266,8 +266,8 @@ export class Images {
     if (await engine.images.has(tag)) return tag;
     const build = async () => {
       const source = await this.readSource(name);
-      const parent = await this.joinBuild(source.parent, engine, onLine, signal);
-      const tar = Readable.from([await source.pack(parent)]);
+      const parentTag = await this.joinBuild(source.parent, engine, onLine, signal);
+      const tar = Readable.from([await source.pack(parentTag)]);
       onLine(`Build ${tag}`);
       await this.buildRecordingFailure(name, engine, signal, () => engine.images.build({ tag, tar }, onLine, signal));
       return tag;
@@ -275,7 +275,7 @@ export class Images {
     return engine === this.engine ? this.whileBuilding(name, build) : build();
   }
 
-  /** Runs the build of one image, and records its error for `failure`. */
+  /** Runs the build of one image, and records its error for `findFailure`. */
   private async buildRecordingFailure<T>(
     name: string,
     engine: Engine,
@@ -308,7 +308,9 @@ export class Images {
     }
   }
 
-  /** Publishes the latest log line of an image to the subscribers of `watchLine`. Null means that the build is over. */
+  /**
+   * Publishes the latest log line of an image to the subscribers of `watchLogLine`. Null means that the build is over.
+   */
   private showLine(name: string, line: string | null): void {
     if (line === null) this.latestLines.delete(name);
     else this.latestLines.set(name, line);

@@ -29,8 +29,8 @@ export const madeWords = {
       title: 'Recipe',
       changed: 'changed since the deploy',
       test: 'Test',
-      result: (outcome: string, cases: number, at: string) =>
-        `${outcome}: ${formatCountWithNoun(cases, 'case')}, ${at}`,
+      result: (outcome: string, caseCount: number, time: string) =>
+        `${outcome}: ${formatCountWithNoun(caseCount, 'case')}, ${time}`,
       failed: 'Failed',
       warnings: 'Warnings',
       untested:

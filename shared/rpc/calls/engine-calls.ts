@@ -2,19 +2,20 @@ import * as v from 'valibot';
 import type { EngineHealth, EngineTargetInfo } from '../../model/engine.ts';
 import type { OldImage, RemovedImage } from '../../model/recipe.ts';
 
-/** The calls for engines, node images and damaged state files. */
+/** The input schemas of the RPC calls for engines, node images and damaged state files. */
 export const engineCalls = {
+  /** Checks the health of the engine now. */
   'engine.look': v.strictObject({}),
   /**
-   * Lists the engine targets on which labs can run. With `check`, also the state of each engine, which can take some
-   * seconds.
+   * Lists the engine targets on which labs can run. With `check`, it also checks the state of each engine, which can
+   * take some seconds.
    */
   'engine.places': v.strictObject({ check: v.optional(v.boolean()) }),
   /** Forgets the labs of engines that were removed from this machine, and returns their names. */
   'engine.forget': v.strictObject({}),
-  /** Deletes one of the files of the topic `damaged`. */
+  /** Deletes a state file that was damaged, and that Quorate has set aside. */
   'damaged.remove': v.strictObject({ path: v.string() }),
-  /** Node images from other versions of Quorate. */
+  /** Lists the node images from other versions of Quorate. */
   'image.old': v.strictObject({}),
   /** Removes the old images that no container uses. */
   'image.removeOld': v.strictObject({}),

@@ -32,13 +32,15 @@ import { dataScriptsShape, recoveryShape, upgradeShape } from './operation-keys.
 import { stepListShape } from './step-keys.ts';
 
 /**
- * An entry of `services`. Like the other sections of `recipe.yaml` below, it is a YAML map with fixed keys, each
- * declared as `required(shape, help)` or `optional(shape, default, help)`. A section's `synonyms` are keys of other
- * formats, which are refused with the right key as advice. Its `placeholder` is its value with only the defaults.
- * `shortOrLong` accepts a single value as the short form of a map. {@link recipeShape} at the end combines all
- * sections.
+ * The shape of an entry of `services`.
+ *
+ * This file declares the YAML maps of `recipe.yaml`, and {@link recipeShape} at the end combines them. It uses these
+ * helpers:
+ * - `section` declares a map with fixed keys, each `required(shape, help)` or `optional(shape, default, help)`.
+ * - `synonyms` are wrong keys that users may try. The error for one names the right key.
+ * - `shortOrLong` accepts a single value as the short form of a map.
  */
-const service = section(
+const serviceShape = section(
   'a service',
   {
     run: required(
@@ -50,7 +52,7 @@ const service = section(
   { synonyms: { command: 'run', exec: 'run', ExecStart: 'run' } },
 );
 
-const connection = section(
+const connectionShape = section(
   'an entry of `connect`',
   {
     title: required(lineShape(40), 'What the client connects to.'),
@@ -66,7 +68,7 @@ const connection = section(
   { synonyms: { command: 'commands', name: 'title' } },
 );
 
-const portName = wordShape('port', /^[1-9]\d{0,4}(?:\/(?:tcp|udp))?$/, 'a number, e.g. `8008` or `7946/udp`');
+const portKeyShape = wordShape('port', /^[1-9]\d{0,4}(?:\/(?:tcp|udp))?$/, 'a number, e.g. `8008` or `7946/udp`');
 
 const toFilePort = ([key, name]: readonly [string, string]): FilePort => ({
   port: Number.parseInt(key),
@@ -74,12 +76,12 @@ const toFilePort = ([key, name]: readonly [string, string]): FilePort => ({
   name,
 });
 
-const log = section('a log', {
+const logShape = section('a log', {
   path: required(nodePathShape, 'The file in the node. It must not be a link.'),
   user: userKey('the file, if nobody else may read it'),
 });
 
-const action = section(
+const actionShape = section(
   'an action',
   {
     title: required(titleShape, 'The title of the action in menus.'),
@@ -125,7 +127,7 @@ const action = section(
   { synonyms: { name: 'title', description: 'help', parameters: 'settings' } },
 );
 
-const canary = section('the canary', {
+const canaryShape = section('the canary', {
   write: required(
     scriptShape,
     'Stores the number `$n` under the name `$drill`, as a client would. It must fail unless the write was acknowledged.',
@@ -170,7 +172,7 @@ const canary = section('the canary', {
   user: userKey('these scripts'),
 });
 
-const test: YamlShape<FileTest> = section(
+const testShape: YamlShape<FileTest> = section(
   'a test',
   {
     title: required(titleShape, 'A description of the state to test, e.g. `No replica may be promoted`.'),
@@ -197,7 +199,7 @@ const test: YamlShape<FileTest> = section(
   { synonyms: { name: 'title', settings: 'set', action: 'do' } },
 );
 
-const nodes = section('`nodes`', {
+const nodeCountsMapShape = section('`nodes`', {
   default: optional(nodeCountShape, null, 'The size of a new lab. Default: 3.'),
   min: optional(
     nodeCountShape,
@@ -207,9 +209,12 @@ const nodes = section('`nodes`', {
   max: optional(nodeCountShape, nodeLimits.usual, 'The largest number of nodes that a lab can have.'),
 });
 
-const program = wordShape('name of a program', /^\w[\w.-]{0,39}$/, 'letters, digits, `_`, `.` and `-`');
+const programNameShape = wordShape('name of a program', /^\w[\w.-]{0,39}$/, 'letters, digits, `_`, `.` and `-`');
 
-const recipe = section(
+/** The value of `nodes` if none of its keys is given. */
+const defaultNodeCounts = nodeCountsMapShape.placeholder;
+
+const topLevelKeysShape = section(
   'a recipe',
   {
     format: required({ ...integer(1, 1), description: '`1`' }, 'The version of this format: 1.'),
@@ -227,10 +232,10 @@ const recipe = section(
     purpose: optional(lineShape(120), null, 'What the product is for, for somebody who has never heard of it.'),
     nodes: optional(
       shortOrLong(
-        transformShape(nodeCountShape, (count) => ({ ...nodes.placeholder, default: count })),
-        { ...nodes, description: 'a map' },
+        transformShape(nodeCountShape, (count) => ({ ...defaultNodeCounts, default: count })),
+        { ...nodeCountsMapShape, description: 'a map' },
       ),
-      nodes.placeholder,
+      defaultNodeCounts,
       'The size of a new lab. Default: 3.',
     ),
     memoryMiB: optional(
@@ -249,7 +254,7 @@ const recipe = section(
       'The values that the user can choose when deploying a lab. All scripts get them as variables.',
     ),
     services: optional(
-      mapShape(nameShape, service, 'services by name', { max: 12 }),
+      mapShape(nameShape, serviceShape, 'services by name', { max: 12 }),
       [],
       'The server processes of a node. A service is off until a step runs `systemctl enable --now NAME`. From then on it starts with the node, and is restarted whenever it exits.',
     ),
@@ -271,7 +276,7 @@ const recipe = section(
     ),
     forget: optional(stepListShape(), [], 'The steps that run on the remaining nodes after a node is removed.'),
     actions: optional(
-      mapShape(nameShape, action, 'actions by id', { max: 40 }),
+      mapShape(nameShape, actionShape, 'actions by id', { max: 40 }),
       [],
       'The operations that users can start from menus and the command line.',
     ),
@@ -290,9 +295,13 @@ const recipe = section(
       null,
       'Scripts for `quorate data`. They get the path of a file as `$file`, and run on the leader.',
     ),
-    canary: optional(canary, null, 'The test client. Drills, proofs, experiments and the test of the recipe need it.'),
+    canary: optional(
+      canaryShape,
+      null,
+      'The test client. Drills, proofs, experiments and the test of the recipe need it.',
+    ),
     tests: optional(
-      listShape(test, 'a list of tests', { max: 30 }),
+      listShape(testShape, 'a list of tests', { max: 30 }),
       [],
       'Further states that `quorate recipe test` checks.',
     ),
@@ -312,12 +321,12 @@ const recipe = section(
       'Commands that the side panel suggests.',
     ),
     connect: optional(
-      listShape(connection, 'a list', { max: 4 }),
+      listShape(connectionShape, 'a list', { max: 4 }),
       [],
       "How clients on the user's machine connect to a forwarded port. The commands are shown, and never run.",
     ),
     ports: optional(
-      mapShape(portName, lineShape(24), 'names by port', { max: 20 }),
+      mapShape(portKeyShape, lineShape(24), 'names by port', { max: 20 }),
       [],
       'Names for ports other than those of the databases, shown in packet captures, e.g. `8008: REST API` or `7946/udp: Gossip`.',
     ),
@@ -326,7 +335,7 @@ const recipe = section(
         nameShape,
         shortOrLong(
           transformShape(nodePathShape, (path) => ({ path, user: null })),
-          log,
+          logShape,
         ),
         'paths by name',
         { max: 12 },
@@ -335,7 +344,7 @@ const recipe = section(
       'Additional log files. The output of each service is available as a log without being listed here.',
     ),
     programs: optional(
-      listShape(program, 'a list of names', { max: 30 }),
+      listShape(programNameShape, 'a list of names', { max: 30 }),
       [],
       "The product's programs. Walkthroughs use these names to tell commands from prose.",
     ),
@@ -352,12 +361,13 @@ const recipe = section(
 );
 
 /**
- * The schema of a whole `recipe.yaml`, which yields a `RecipeFile` with all defaults filled in. The help texts of its
- * keys become the reference manual. `mapShape` reads a map as a list of `[key, value]` pairs. The values under `set`
- * and `with` of tests and troubles are still texts at this stage.
+ * The shape of a whole `recipe.yaml`, which yields a `RecipeFile` with all defaults filled in. The help texts of its
+ * keys become the reference manual. The values under `set` and `with` of tests and troubles are still texts at this
+ * stage.
  */
-export const recipeShape: YamlShape<RecipeFile> = transformShape(recipe, (parsedRecipe): RecipeFile => {
+export const recipeShape: YamlShape<RecipeFile> = transformShape(topLevelKeysShape, (parsedRecipe): RecipeFile => {
   const title = parsedRecipe.title ?? parsedRecipe.name;
+  // `mapShape` has read each map, such as `services`, as a list of `[key, value]` pairs.
   const findServiceNamed = (id: string) => (parsedRecipe.services.some(([name]) => name === id) ? id : null);
   const databases = parsedRecipe.databases
     .map(toFileDatabase)
@@ -377,9 +387,12 @@ export const recipeShape: YamlShape<RecipeFile> = transformShape(recipe, (parsed
     logs: parsedRecipe.logs.map(([name, fields]) => ({ name, ...fields })),
     founders: parsedRecipe.founders ?? (parsedRecipe.join.length === 0 ? 'all' : 'first'),
     actions: parsedRecipe.actions.map(([id, fields]): FileAction => ({ id, ...fields })),
-    canary: parsedRecipe.canary && {
-      ...parsedRecipe.canary,
-      database: parsedRecipe.canary.database ?? databases[0]?.id ?? '',
-    },
+    canary:
+      parsedRecipe.canary === null
+        ? null
+        : {
+            ...parsedRecipe.canary,
+            database: parsedRecipe.canary.database ?? databases[0]?.id ?? '',
+          },
   };
 });

@@ -15,26 +15,26 @@ const checkTimeoutMs = 30_000;
  * @throws LabError 'engine/*'
  */
 export async function checkKernel(api: DockerApi, kind: 'docker' | 'podman', image: string): Promise<KernelCheck[]> {
-  const runCheck = async (needs: SidecarSpec['needs']) => {
-    // The container is isolated, so it has no node whose fields could be filled in.
-    const { attached } = await startSidecar(api, kind, {
+  const runCheck = async (privileges: SidecarSpec['needs']) => {
+    // The container belongs to no node, so the node's fields are empty.
+    const { attached: sidecarProcess } = await startSidecar(api, kind, {
       name: `quorate-check-${randomUUID().slice(0, 6)}`,
       node: { id: '', name: '', lab: '', node: '' },
       isIsolated: true,
       purpose: 'check',
       image,
       command: ['quorate-links', '--check'],
-      needs,
+      needs: privileges,
     });
     let output = '';
-    attached.onData((bytes) => (output += Buffer.from(bytes).toString()));
-    attached.onError((bytes) => (output += Buffer.from(bytes).toString()));
-    await withFallback(new Promise((resolve) => attached.onEnd(resolve)), checkTimeoutMs, null);
-    await attached.kill();
+    sidecarProcess.onData((bytes) => (output += Buffer.from(bytes).toString()));
+    sidecarProcess.onError((bytes) => (output += Buffer.from(bytes).toString()));
+    await withFallback(new Promise((resolve) => sidecarProcess.onEnd(resolve)), checkTimeoutMs, null);
+    await sidecarProcess.kill();
     return output;
   };
   const output = await runCheck(['net-admin', 'net-raw', 'tun']).catch((error: unknown) => {
-    // An engine without the tun device refuses to start a container that requests it, so retry without.
+    // An engine without the tun device refuses to start a container that requests it, so retry without that device.
     if (error instanceof LabError && error.detail?.includes('/dev/net/tun') === true)
       return runCheck(['net-admin', 'net-raw']);
     throw error;
@@ -44,7 +44,8 @@ export async function checkKernel(api: DockerApi, kind: 'docker' | 'podman', ima
 
 /**
  * Parses the output of `quorate-links --check`.
- * @param output one line per feature, e.g. `drop ok` or `delay nft: Could not process rule`
+ * @param output one line per kernel ability, with `ok` or an error, e.g. `drop ok` or
+ *   `delay nft: Could not process rule`
  */
 export const parseKernelCheck = (output: string): KernelCheck[] =>
   kernelAbilities.map((ability) => {

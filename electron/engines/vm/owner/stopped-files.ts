@@ -18,15 +18,15 @@ export class StoppedFiles {
   readonly #sessions = new Map<string, HelperSession>();
 
   /**
-   * Runs `act` with the agent of a helper machine.
-   * @param writes whether files will change. Saved memory would then no longer match the disk, so it is discarded and
-   *   the node boots at its next start
+   * Runs `access` with the agent of a helper machine.
+   * @param changesFiles if true, the node's saved memory would no longer match its disk. So it is discarded, and the
+   *   node boots at its next start
    */
-  async use<T>(node: MachineNode, writes: boolean, act: (agent: MachineAgent) => Promise<T>): Promise<T> {
-    const key = `${node.id} ${writes}`;
-    const session = this.#sessions.get(key) ?? new HelperSession(node, writes, () => this.#sessions.delete(key));
+  async use<T>(node: MachineNode, changesFiles: boolean, access: (agent: MachineAgent) => Promise<T>): Promise<T> {
+    const key = `${node.id} ${changesFiles}`;
+    const session = this.#sessions.get(key) ?? new HelperSession(node, changesFiles, () => this.#sessions.delete(key));
     this.#sessions.set(key, session);
-    return session.use(act);
+    return session.use(access);
   }
 }
 
@@ -37,60 +37,63 @@ export class StoppedFiles {
 class HelperSession {
   readonly #machine: Promise<QemuMachine>;
   #activeAccesses = 0;
-  /** Lets the session go on to stop its machine. */
-  #release: () => void = () => undefined;
+  /** Signals that the session is idle, so that it stops its machine. */
+  #resolveIdle: () => void = () => undefined;
 
   /** @param onEnd called when the session accepts no more accesses, possibly more than once */
   constructor(
     node: MachineNode,
-    writes: boolean,
+    changesFiles: boolean,
     private readonly onEnd: () => void,
   ) {
-    const released = new Promise<void>((resolve) => (this.#release = resolve));
+    const idle = new Promise<void>((resolve) => (this.#resolveIdle = resolve));
     this.#machine = new Promise((resolve, reject) => {
       const runSession = async () => {
         try {
-          const machine = await launchHelper(node, writes);
+          const machine = await launchHelper(node, changesFiles);
           resolve(machine);
-          await released;
-          if (writes) await machine.agent.run(['sync']);
+          await idle;
+          if (changesFiles) await machine.agent.run(['sync']);
           await machine.kill();
         } catch (error) {
           reject(error);
         } finally {
           onEnd();
-          await rm(copiesFolder(node), { recursive: true, force: true });
+          await rm(getDiskCopiesFolder(node), { recursive: true, force: true });
         }
       };
       void node.runExclusively(runSession);
     });
   }
 
-  async use<T>(act: (agent: MachineAgent) => Promise<T>): Promise<T> {
+  async use<T>(access: (agent: MachineAgent) => Promise<T>): Promise<T> {
     this.#activeAccesses += 1;
     try {
-      return await act((await this.#machine).agent);
+      return await access((await this.#machine).agent);
     } finally {
       this.#activeAccesses -= 1;
       setTimeout(() => {
         if (this.#activeAccesses > 0) return;
         this.onEnd();
-        this.#release();
+        this.#resolveIdle();
       }, idleTimeoutMs);
     }
   }
 }
 
-/** Boots a helper machine on the node's own disks, or on copies if the node has saved memory and is only read. */
-async function launchHelper(node: MachineNode, writes: boolean): Promise<QemuMachine> {
-  const memory = `${node.folder}/${machineFiles.memory}`;
+/**
+ * Boots a helper machine on the node's own disks. If the node has saved memory and its files are only read, it uses
+ * copies of the disks.
+ */
+async function launchHelper(node: MachineNode, changesFiles: boolean): Promise<QemuMachine> {
+  const savedMemoryFile = `${node.folder}/${machineFiles.memory}`;
   const launchOptions = { withCommand: false, resumes: false };
-  if (writes) await rm(memory, { force: true });
-  if (!(await fileExists(memory))) return node.launch(launchOptions);
+  if (changesFiles) await rm(savedMemoryFile, { force: true });
+  if (!(await fileExists(savedMemoryFile))) return node.launch(launchOptions);
   // Work on copies, because the disks must stay consistent with the saved memory.
   const disks = [`${node.folder}/root`, ...node.stored.volumes.map(({ name }) => volumeDisk(name))];
   const copies = disks.map(async (disk, index) => {
-    const copy = `${copiesFolder(node)}/${index}`;
+    const copy = `${getDiskCopiesFolder(node)}/${index}`;
     await createDiskFromSaved(disk, copy);
     return getTopLayer(copy);
   });
@@ -98,4 +101,4 @@ async function launchHelper(node: MachineNode, writes: boolean): Promise<QemuMac
   return node.launch(launchOptions, { root, volumes });
 }
 
-const copiesFolder = (node: MachineNode) => `${node.folder}/copies`;
+const getDiskCopiesFolder = (node: MachineNode) => `${node.folder}/copies`;

@@ -5,8 +5,8 @@ import type { FileDatabase, RecipeFile } from '../../../core/recipe-folders/form
 import type { ClientScripts, RecipeTroubles } from '../../../core/recipes/troubles/trouble.ts';
 
 /**
- * What a recipe test needs to know about a recipe, whether built in or a folder. A folder's `RecipeFile` satisfies it
- * as it is.
+ * What a recipe test needs to know about a recipe, whether built in or a folder. A folder's `RecipeFile` already has
+ * this type.
  */
 export interface RecipeUnderTest extends Pick<RecipeFile, 'name' | 'nodes' | 'settings'> {
   /** The recipe's databases. Only those of a recipe folder have a `status` script. */
@@ -18,7 +18,10 @@ export interface RecipeUnderTest extends Pick<RecipeFile, 'name' | 'nodes' | 'se
 }
 
 /** Describes a built-in recipe for a recipe test. */
-export const toRecipeUnderTest = (info: RecipeInfo, { client, settings = {} }: RecipeTroubles): RecipeUnderTest => ({
+export const toRecipeUnderTest = (
+  info: RecipeInfo,
+  { client: canaryScripts, settings = {} }: RecipeTroubles,
+): RecipeUnderTest => ({
   name: info.kind,
   nodes: { default: info.defaultNodes, min: nodeLimits.min, max: info.maxNodes ?? nodeLimits.usual },
   settings: info.parameters,
@@ -28,6 +31,6 @@ export const toRecipeUnderTest = (info: RecipeInfo, { client, settings = {} }: R
     leaderless: database.traits.leaderless === true,
     words: database.traits.words,
   })),
-  canary: client,
+  canary: canaryScripts,
   usualSettings: settings,
 });

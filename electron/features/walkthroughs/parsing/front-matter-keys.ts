@@ -11,31 +11,31 @@ const isCount = (tree: YamlTree) =>
 const isMap = (tree: YamlTree) => tree.kind === 'map';
 
 /**
- * The shape of the key `summary`. Site generators have this key too, and some allow other values than text, which are
- * ignored here.
+ * The shape of the key `summary`. Static site generators use this key too, and some allow values other than text. Such
+ * values are ignored here.
  */
 const summaryShape: YamlShape<string | null> = {
   ...phraseShape(),
-  read: (tree, spot) =>
-    tree.kind === 'leaf' && typeof tree.value !== 'boolean' && /[^\s\p{Cc}]/u.test(tree.text)
-      ? phraseShape().read(tree, spot)
-      : null,
+  read: (tree, location) => {
+    const isVisibleText = tree.kind === 'leaf' && typeof tree.value !== 'boolean' && /[^\s\p{Cc}]/u.test(tree.text);
+    return isVisibleText ? phraseShape().read(tree, location) : null;
+  },
 };
 
 /** The shape of the key `on`, which only accepts `vm`. */
 const engineTargetShape = refineShape(
   { ...rawTextShape, description: '`vm`', schema: { const: 'vm' } },
-  '',
-  (on, { path, findings }) => {
-    if (on !== 'vm' && findings.wasRead(path))
+  /* placeholder */ '',
+  (engineTarget, { path, findings }) => {
+    if (engineTarget !== 'vm' && findings.wasRead(path))
       findings.reportUnreadable(path, findings.getValuePosition(path), [
         'A walkthrough cannot choose where its lab runs, except with `on: vm`.',
       ]);
-    return on;
+    return engineTarget;
   },
 );
 
-const findVariableName = wordShape(
+const nodeVariableNameShape = wordShape(
   'name for a node',
   /^(?!lab$)[A-Za-z_]\w*$/,
   'letters, digits and `_`, but not `lab`',
@@ -60,7 +60,7 @@ export const frontMatterShape = section(
       'Makes every fence of a shell a command on this node, unless it names another. Can also be written `defaultNode`.',
     ),
     find: optional(
-      transformShape(mapShape(findVariableName, rawTextShape, 'fields by name'), (entries) =>
+      transformShape(mapShape(nodeVariableNameShape, rawTextShape, 'fields by name'), (entries) =>
         Object.fromEntries(entries),
       ),
       {},
@@ -71,7 +71,7 @@ export const frontMatterShape = section(
   {
     synonyms: { ...labSynonyms, Memory: 'memoryMiB', RAM: 'memoryMiB' },
     spellings: { node: defaultNodeKeyPattern },
-    // An unknown key only counts as a misspelling of one of these if its value has the right form.
+    // An unknown key only counts as a misspelling of one of these keys if its value passes that key's test.
     typoValueTests: {
       title: isText,
       minutes: isCount,

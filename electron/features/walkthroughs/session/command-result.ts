@@ -3,6 +3,7 @@ import type { CommandEnd } from '../../terminals/shell-commands.ts';
 
 /** The result of running a command of a walkthrough. Secrets are masked. */
 export interface WalkthroughCommandResult {
+  /** The command line. */
   readonly line: string;
   readonly succeeded: boolean;
   /** The exit code. Null for Quorate's own commands, and if the command did not exit by itself. */
@@ -17,23 +18,27 @@ export interface WalkthroughCommandResult {
 const interruptedExitCode = 130;
 
 /** Returns why a command on a node does not count as a success, or an empty string if it does. */
-export function explainWalkthroughCommandFailure({ save }: CommandBlock, { exitCode, output }: CommandEnd): string {
+export function explainWalkthroughCommandFailure(
+  { save: variableName }: CommandBlock,
+  { exitCode, output }: CommandEnd,
+): string {
   if (exitCode === null) return 'Its shell ended before it did.';
   if (exitCode === interruptedExitCode) return 'It was interrupted.';
   if (exitCode !== 0) return `It failed with exit code ${exitCode}.`;
-  if (save === null) return '';
-  if (output === null) return `Its output is too long to be saved as \`$${save}\`.`;
-  return output.trim() === '' ? `It printed nothing to save as \`$${save}\`.` : '';
+  if (variableName === null) return '';
+  const isOutputTooLong = output === null;
+  if (isOutputTooLong) return `Its output is too long to be saved as \`$${variableName}\`.`;
+  return output.trim() === '' ? `It printed nothing to save as \`$${variableName}\`.` : '';
 }
 
 /**
- * Whether a command had the expected outcome. One that is marked `fails` must fail by itself, not by an interruption.
+ * Whether a command had the expected outcome. One that is expected to fail must fail by itself, not by an interruption.
  */
 export function hasExpectedOutcome(
-  { fails, node }: CommandBlock,
+  { fails: isExpectedToFail, node }: CommandBlock,
   { succeeded, exitCode }: WalkthroughCommandResult,
 ): boolean {
-  if (!fails) return succeeded;
+  if (!isExpectedToFail) return succeeded;
   const isQuorateCommand = node === null;
   const hasFailedByItself = exitCode !== null && exitCode !== 0 && exitCode !== interruptedExitCode;
   return !succeeded && (isQuorateCommand || hasFailedByItself);

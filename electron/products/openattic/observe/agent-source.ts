@@ -4,7 +4,8 @@ import { querySocket } from '../../../engines/nodes/query-socket.ts';
 import type { NodePoll } from '../../../core/observers/poll-nodes.ts';
 
 /**
- * The interval between two polls, and the timeout for a response. The agent itself waits up to 5 s for the database.
+ * The interval between two polls of openATTIC's management agent, and the timeout for a response. The agent itself
+ * waits up to 5 s for the database.
  */
 const timingMs = { interval: 1500, timeout: 8000 };
 
@@ -17,7 +18,7 @@ const statusSchema = v.object({
   name: v.string(),
   /** Whether `oaconfig install` has succeeded on this host. The agent knows this even without the database. */
   isSetUp: v.boolean(),
-  /** This host's sides of DRBD resources (`mirrors.ts` of the agent). Missing if it has no DRBD. */
+  /** The DRBD mirrors in which this host takes part, with their state on this host. Missing if it has no DRBD. */
   mirrors: v.nullish(
     v.array(
       v.object({

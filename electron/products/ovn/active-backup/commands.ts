@@ -8,7 +8,7 @@ export const activeBackupNetworks = [{ role: 'mgmt', title: 'Management', intern
 /** A node of an active-backup lab, with its address. */
 export type ActiveBackupNode = NodeAddresses<'mgmt'>;
 
-/** One of OVN's two databases, with the names and ports of ovn-ctl(8). */
+/** One of OVN's two databases, with the names and ports of ovn-ctl(8). `short` is its name for users. */
 export interface OvnDatabase {
   readonly id: 'nb' | 'sb';
   readonly short: 'OVN NB' | 'OVN SB';
@@ -36,37 +36,37 @@ export const formatOvsdbRemote = ({ port }: OvnDatabase, { address }: ActiveBack
   `tcp:${address.mgmt}:${port}`;
 
 /** Builds an `ovn-appctl` command for one database server, e.g. `ovsdb-server/sync-status`. */
-export const ovsdbServerCommand = (node: string, database: OvnDatabase, verb: string, ...args: string[]) =>
-  on(node, 'ovn-appctl', '-t', getControlSocket(database), `ovsdb-server/${verb}`, ...args);
+export const ovsdbServerCommand = (node: string, database: OvnDatabase, subcommand: string, ...args: string[]) =>
+  on(node, 'ovn-appctl', '-t', getControlSocket(database), `ovsdb-server/${subcommand}`, ...args);
 
 /** The options of `ovn-ctl` that make the servers listen on every address with plain TCP, as in OVN's documentation. */
 export const insecureRemoteOptions = activeBackupDatabases.map(({ id }) => `--db-${id}-create-insecure-remote=yes`);
 
 /**
- * The source from which each of a node's two servers replicates, or null for a server that is active. An active server
- * accepts writes, and a backup copies the rows of its source.
+ * For each of a node's two servers, the node from which it replicates. It is null for an active server, which accepts
+ * writes. A server with a source is a backup.
  */
 export type ReplicationSources = Readonly<Record<'nb' | 'sb', ActiveBackupNode | null>>;
 
-/** Options of `ovn-ctl` that start a node's servers in these roles. */
+/** Returns the options of `ovn-ctl` that start each of a node's servers as active, or as a backup of its source. */
 export function serverOptions(sources: ReplicationSources): readonly string[] {
-  const sync = activeBackupDatabases.flatMap(({ id }) => {
+  const replicationOptions = activeBackupDatabases.flatMap(({ id }) => {
     const source = sources[id];
     return source === null ? [] : [`--db-${id}-sync-from-addr=${source.address.mgmt}`];
   });
-  return [...sync, ...insecureRemoteOptions];
+  return [...replicationOptions, ...insecureRemoteOptions];
 }
 
 /**
- * Returns the options of `ovn-ctl` with which northd connects to the active servers. The priority is set to 0, because
- * the default of -10 needs a privilege that the nodes do not have.
+ * Returns the options of `ovn-ctl` with which northd connects to the active servers. Its scheduling priority is set to
+ * 0, because the default of -10 needs a privilege that the nodes do not have.
  */
-export function northdOptions(nb: ActiveBackupNode, sb: ActiveBackupNode): readonly string[] {
-  const [north, south] = activeBackupDatabases;
-  if (north === undefined || south === undefined) return [];
+export function northdOptions(activeNbNode: ActiveBackupNode, activeSbNode: ActiveBackupNode): readonly string[] {
+  const [northbound, southbound] = activeBackupDatabases;
+  if (northbound === undefined || southbound === undefined) return [];
   return [
-    `--ovn-northd-nb-db=${formatOvsdbRemote(north, nb)}`,
-    `--ovn-northd-sb-db=${formatOvsdbRemote(south, sb)}`,
+    `--ovn-northd-nb-db=${formatOvsdbRemote(northbound, activeNbNode)}`,
+    `--ovn-northd-sb-db=${formatOvsdbRemote(southbound, activeSbNode)}`,
     '--ovn-northd-priority=0',
   ];
 }
@@ -77,12 +77,13 @@ export const ovnCentralOptionsFile = '/etc/default/ovn-central';
 export const databaseFile = ({ id }: { readonly id: string }) => `/var/lib/ovn/ovn${id}_db.db`;
 
 /**
- * Builds a command that backs up the file of a stopped server. The server discards its rows if it starts as a backup.
+ * Builds a command that saves a copy of a stopped server's database file. A server that starts as a backup discards its
+ * own rows.
  */
 export const backUpDatabaseFile = (node: string, database: OvnDatabase) =>
   on(node, 'cp', '--backup=numbered', databaseFile(database), `/var/lib/ovn/ovn${database.id}_db.backup`);
 
-/** Saves options for the next start of the node in the file that Debian's units read. */
+/** Builds a command that saves the options for the node's next start, in the file that Debian's units read. */
 export function saveOptions(node: string, options: readonly string[]): NodeCommand {
   return { ...on(node, 'tee', ovnCentralOptionsFile), stdin: [`OVN_CTL_OPTS="${options.join(' ')}"`] };
 }
@@ -98,8 +99,8 @@ export const startServers = (node: string, sources: ReplicationSources) =>
 export const startWithSavedOptions = (node: string) =>
   on(node, 'sh', '-c', `. /etc/default/ovn-central && ${ovnCtl} $OVN_CTL_OPTS start_ovsdb`);
 
-export const startNorthd = (node: string, nb: ActiveBackupNode, sb: ActiveBackupNode) =>
-  on(node, ovnCtl, '--ovn-manage-ovsdb=no', ...northdOptions(nb, sb), 'start_northd');
+export const startNorthd = (node: string, activeNbNode: ActiveBackupNode, activeSbNode: ActiveBackupNode) =>
+  on(node, ovnCtl, '--ovn-manage-ovsdb=no', ...northdOptions(activeNbNode, activeSbNode), 'start_northd');
 
 export const stopNorthd = (node: string) => on(node, ovnCtl, '--ovn-manage-ovsdb=no', 'stop_northd');
 

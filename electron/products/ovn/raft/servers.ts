@@ -6,12 +6,13 @@ const largeLabServers = 3;
 
 /**
  * Whether a node has servers of both databases. Other nodes are only chassis, like most machines of a real
- * installation. If the lab was deployed with more than nine nodes, only the first three have servers. Otherwise the
- * first nine do.
+ * installation. In a large lab, which was deployed with more than nine nodes, only the first three have servers. In
+ * other labs, all nodes do, except those that are later added beyond the ninth.
  */
-export function hasRaftServers({ nodes }: LabRequest, node: string): boolean {
+export function hasRaftServers({ nodes: deployedNodeCount }: LabRequest, node: string): boolean {
   const nodeNumber = Number(node.replace('node-', ''));
-  const maxServers = nodes > nodeLimits.usual ? largeLabServers : nodeLimits.usual;
+  const isLargeLab = deployedNodeCount > nodeLimits.usual;
+  const maxServers = isLargeLab ? largeLabServers : nodeLimits.usual;
   return nodeNumber <= maxServers;
 }
 

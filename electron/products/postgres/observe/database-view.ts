@@ -47,7 +47,7 @@ export interface AddressBook {
 /**
  * Builds the replicas of the PostgreSQL database from the reports of all servers. The primary knows the lag of its
  * standbys, and each standby knows whether it is still connected. If a server does not respond, its replica has the
- * last known values, `answers` is false, and `kind` gives the reason.
+ * last known values, `answers` is false, and `kind` says why, e.g. `stopped`.
  */
 export function buildPostgresReplicas(
   servers: readonly PostgresServerFacts[],
@@ -56,10 +56,7 @@ export function buildPostgresReplicas(
   return servers.map((facts) => buildReplica(facts, servers, addressBook));
 }
 
-/**
- * Builds the replica of one server. A report with `recovery` is that of a standby, and only a standby gets `sync`, the
- * state of its replication.
- */
+/** Builds the replica of one server. */
 function buildReplica(
   facts: PostgresServerFacts,
   servers: readonly PostgresServerFacts[],
@@ -67,30 +64,32 @@ function buildReplica(
 ): Replica {
   const { node, report, asking } = facts;
   const kind = classifyReplica(facts);
-  const isPrimary = facts.startsAsPrimary ?? (report === null ? null : !report.recovery);
+  const isPrimary = facts.startsAsPrimary ?? (report === null ? null : isPrimaryReport(report));
   const knownRole = isPrimary ? 'primary' : 'standby';
   const impaired = kind === 'standby' ? findImpairment(facts, servers) : null;
   const sourceHost = report?.primary ?? null;
   const sourceNode = sourceHost === null ? null : addressBook.nodeAt(sourceHost);
   const address = addressBook.addressOf(node.name);
+  const isReportingStandby = isPrimary === false && report !== null;
+  const isNodeCut = node.detached.length > 0;
+  const hasNoServer = kind === 'none';
   return createReplica({
     node: node.name,
     kind,
     role: isPrimary === null ? null : knownRole,
     status: describeStatus(facts),
     leads: isPrimary,
-    // PostgreSQL has no elections, so no known server votes.
+    // PostgreSQL has no elections, so a server that has reported is known to have no vote.
     votes: report === null ? null : false,
     term: report?.timeline ?? null,
     leader: isPrimary === true ? node.name : sourceNode,
     clusterId: report?.system ?? null,
-    ...(node.detached.length > 0 ? { cut: true as const } : {}),
+    ...(isNodeCut ? { cut: true as const } : {}),
     address: address === null ? null : `${address}:5432`,
     log: report?.position ?? null,
-    // `unset` marks a standby without a configured source. `cascades` says that the source may be another standby.
-    ...(isPrimary !== false || report === null
-      ? {}
-      : {
+    ...(isReportingStandby
+      ? {
+          // The state of the standby's replication.
           sync: {
             from: sourceHost ?? 'no primary',
             ...(sourceHost === null ? { unset: true as const } : {}),
@@ -98,34 +97,44 @@ function buildReplica(
             connected: report.receiver === 'streaming',
             behind: null,
             exclude: [],
+            // The source may itself be a standby.
             cascades: true as const,
             ...readStreamStatus(facts, sourceNode, servers, addressBook.nodeAt),
             ...(report.paused ? { paused: true as const } : {}),
           },
-        }),
+        }
+      : {}),
     ...(impaired === null ? {} : { impaired }),
     source: 'pg_stat_replication and pg_stat_wal_receiver',
     observedAt: facts.lastAnswerAt,
-    answers: node.state === 'running' && (facts.answers || kind === 'none'),
+    answers: node.state === 'running' && (facts.answers || hasNoServer),
     ...(asking ? { asking: true as const } : {}),
   });
 }
 
+/** Whether a report is from a primary. PostgreSQL calls a standby "in recovery". */
+const isPrimaryReport = (report: ServerReport) => !report.recovery;
+
 /**
- * Returns why a standby that responds cannot take over, or null if it can: limits such as `max_connections` that are
- * lower than the primary's, a stall, or a full disk.
+ * Returns why a standby that responds cannot take over, or null if it can. The reasons are limits such as
+ * `max_connections` that are lower than the primary's, a stall, or a full disk.
  */
 function findImpairment(
   { node, report, isStalled, lowDisk }: PostgresServerFacts,
   servers: readonly PostgresServerFacts[],
 ): Impairment | null {
-  const primaries = servers.flatMap((one) => (one.answers && one.report?.recovery === false ? [one.report] : []));
-  // The limits that the standby needs are the primary's, or higher ones that the standby's own log has named. In a
-  // split brain, the primaries' limits are ignored, because those of the other side do not apply.
-  const neededLimits = { ...(primaries.length === 1 ? primaries[0]?.limits : {}) };
+  const primaryReports = servers.flatMap((server) =>
+    server.answers && server.report !== null && isPrimaryReport(server.report) ? [server.report] : [],
+  );
+  // A standby needs at least the primary's limits, or higher ones if its own log has asked for them. In a split brain,
+  // only the log counts, because the primary on the other side does not apply.
+  const neededLimits = { ...(primaryReports.length === 1 ? primaryReports[0]?.limits : {}) };
   for (const [name, value] of Object.entries(report?.neededLimits ?? {}))
     neededLimits[name] = Math.max(neededLimits[name] ?? 0, value);
-  const tooLowLimits = Object.entries(neededLimits).filter(([name, value]) => (report?.limits[name] ?? value) < value);
+  const tooLowLimits = Object.entries(neededLimits).filter(([name, neededValue]) => {
+    const actualValue = report?.limits[name];
+    return actualValue !== undefined && actualValue < neededValue;
+  });
   if (tooLowLimits.length === 0 && isStalled === true) return stalledImpairment(node.name);
   if (tooLowLimits.length === 0) return lowDisk == null ? null : fullDiskImpairment(node.name, lowDisk);
   const differences = tooLowLimits.map(
@@ -152,15 +161,15 @@ const stalledImpairment = (node: string): Impairment => ({
 });
 
 /**
- * Returns a replica's kind: from its node's state if the node does not run, then from why its server does not respond,
- * and otherwise from its role (`active` is a primary).
+ * Returns a replica's kind. It follows from the node's state if the node does not run, from the reason if the server
+ * does not respond, and otherwise from the server's role (`active` is a primary).
  */
 function classifyReplica({ node, answers, absence, report }: PostgresServerFacts): ReplicaKind {
   if (node.state === 'paused') return 'frozen';
   if (node.state === 'stopped' || node.state === 'gone') return 'gone';
   if (node.state !== 'running') return 'unknown';
   if (!answers) return absence;
-  return report?.recovery === false ? 'active' : 'standby';
+  return report !== null && isPrimaryReport(report) ? 'active' : 'standby';
 }
 
 /**
@@ -170,6 +179,6 @@ function classifyReplica({ node, answers, absence, report }: PostgresServerFacts
 function describeStatus({ refusal, report }: PostgresServerFacts): string | null {
   if (refusal !== null) return refusal;
   if (report === null) return null;
-  if (!report.recovery) return 'accepts writes';
+  if (isPrimaryReport(report)) return 'accepts writes';
   return `${report.receiver ?? 'not receiving'}${report.paused ? ', replay paused' : ''}`;
 }

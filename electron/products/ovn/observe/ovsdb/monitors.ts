@@ -7,7 +7,7 @@ export interface TableRequest {
   readonly columns?: readonly string[];
   /** Conditions as in RFC 7047, e.g. `[['type', '==', 'geneve']]`. By default, all rows are monitored. */
   readonly where?: readonly (readonly [string, string, string])[];
-  /** Which of the columns may hold more than one element. */
+  /** The columns that are sets, i.e. that may hold more than one element. */
   readonly sets?: readonly string[];
 }
 
@@ -33,8 +33,8 @@ export class OvsdbMonitors {
   }
 
   /**
-   * Monitors tables until the session ends, or until `cancel`. Resolves to their contents, which are kept up to date.
-   * `onChange` is called after each update, possibly before the code that awaits this promise continues.
+   * Monitors tables until the session ends, or until `cancel` is called. Resolves to their contents, which are kept up
+   * to date. `onChange` is called after each update, possibly before the code that awaits this promise continues.
    * @param onEnd called if the server cancels the monitor, because the database was converted or removed
    *   (ovsdb-server(7), 4.1.7)
    * @throws LabError 'source/silent' | 'source/unreadable'
@@ -47,30 +47,31 @@ export class OvsdbMonitors {
     onEnd: () => void = () => {},
   ): Promise<OvsdbTables> {
     const id = ['quorate', database];
-    const sets = Object.fromEntries(Object.entries(requests).map(([name, { sets }]) => [name, sets ?? []]));
-    const tables = new OvsdbTables(sets);
+    const setColumnsByTable = Object.fromEntries(
+      Object.entries(requests).map(([table, { sets }]) => [table, sets ?? []]),
+    );
+    const tables = new OvsdbTables(setColumnsByTable);
     const monitorRequests = Object.fromEntries(
-      Object.entries(requests).map(([name, { columns, where }]) => [
-        name,
+      Object.entries(requests).map(([table, { columns, where }]) => [
+        table,
         [{ ...(columns === undefined ? {} : { columns }), ...(where === undefined ? {} : { where }) }],
       ]),
     );
-    // An update may arrive together with the initial contents that it changes, so updates are queued until those are
-    // applied.
+    // An update can arrive before the initial contents have been applied. It is then queued.
     const queuedUpdates: Json[] = [];
-    let loaded = false;
-    const update = (updates: Json) => {
-      if (!loaded) {
+    let hasInitialContents = false;
+    const onUpdate = (updates: Json) => {
+      if (!hasInitialContents) {
         queuedUpdates.push(updates);
         return;
       }
       tables.apply(updates);
       onChange(tables);
     };
-    this.#listeners.set(JSON.stringify(id), { update, end: onEnd });
+    this.#listeners.set(JSON.stringify(id), { update: onUpdate, end: onEnd });
     tables.apply(await this.session.call('monitor_cond', [database, id, monitorRequests], timeoutMs));
     for (const updates of queuedUpdates) tables.apply(updates);
-    loaded = true;
+    hasInitialContents = true;
     return tables;
   }
 

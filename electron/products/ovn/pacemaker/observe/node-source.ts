@@ -16,17 +16,16 @@ import {
  * Corosync's tools.
  */
 const timingMs = {
-  /** A node that reports changes is polled if it has sent nothing for this long. */
+  /** A watched node is polled if it has sent nothing for this long. */
   quiet: 5000,
-  /** The interval between two polls of a node that reports changes. */
+  /** The interval between two polls of a watched node, i.e. one that reports its changes. */
   watched: 15_000,
-  /** The interval between two polls of a node that does not report changes, or does not respond. */
+  /** The interval between two polls of a node that is not watched, or does not respond. */
   unwatched: 1000,
   /** The timeout of a poll. Each of the three tools that the node runs for it has 3 s. */
   response: 10_000,
-  /** The timeout of the request `why`, which returns the reasons why resources run where they do. */
   why: 4000,
-  /** How long a response waits for its reasons before it is shown without them. */
+  /** How long a response waits for its placement inputs before it is shown without them. */
   reasons: 500,
 };
 /**
@@ -59,32 +58,31 @@ const socket = '/run/cluster-state.sock';
  * - `state`: a poll, which returns the node's view. The node is polled after each change, and at regular intervals.
  * - `watch`: stays open. The node's `cluster-watch` sends a line when something may have changed, and other lines as a
  *   sign of life.
- * - `why`: returns the *reasons* (`PlacementInputs`), i.e. the configuration and scores that explain where resources
- *   run. After the initial poll, they are only requested from the node whose view stands for the whole cluster, see
- *   `setRequestsReasons`.
+ * - `why`: returns the *placement inputs*, i.e. the configuration and scores that explain where resources run. After
+ *   the initial poll, the observer only needs them from one node, and selects it with `setRequestsPlacementInputs`.
  */
 export class PacemakerNodeSource extends PolledSource {
   #clusterView: NodeClusterView | null = null;
-  #reasons: PlacementInputs | null = null;
+  #placementInputs: PlacementInputs | null = null;
   /** The last response, without its timestamps. */
-  #response = '';
-  /** The response that the reasons belong to. */
-  #explainedResponse = '';
-  /** The response for which the reasons did not arrive in time. */
-  #unexplainedResponse = '';
-  #requestsReasons = false;
+  #lastResponse = '';
+  /** The response to which `#placementInputs` belong. */
+  #responseWithInputs = '';
+  /** The response for which the placement inputs did not arrive in time. */
+  #responseWhoseInputsFailed = '';
+  #requestsPlacementInputs = false;
   /** Whether something may have changed since the last poll. */
   #mayHaveChanged = false;
   #polledAt = Number.NEGATIVE_INFINITY;
   #lastPollDurationMs = 0;
-  #watch: NodeSocket | null = null;
+  #watchSocket: NodeSocket | null = null;
   #isWatching = false;
   /** When `cluster-watch` last sent a line. */
   #lastWatchLineAt = Number.NEGATIVE_INFINITY;
   /** Since when there has been no complete response. Null if the last one was complete. */
   #lateSince: number | null = null;
   /** Whether the node has an older image without `cluster-watch`. */
-  #cannotWatch = false;
+  #isWatchUnsupported = false;
 
   constructor(private readonly options: NodeSourceOptions) {
     super(options.now);
@@ -100,14 +98,19 @@ export class PacemakerNodeSource extends PolledSource {
     return this.#clusterView;
   }
 
-  /** The reasons for the current view, or null while they are not known. */
+  /** The placement inputs for the current view, or null while they are not known. */
   get placementInputs(): PlacementInputs | null {
-    return this.#explainedResponse === this.#response ? this.#reasons : null;
+    return this.#responseWithInputs === this.#lastResponse ? this.#placementInputs : null;
   }
 
-  /** Whether the reasons were requested and may still arrive. The source is not settled until then. */
+  /** Whether the placement inputs were requested and may still arrive. The source is not settled until then. */
   get awaitsPlacementInputs(): boolean {
-    return this.answers && this.#requestsReasons && this.#clusterView?.pacemaker != null && !this.#isExplained();
+    return (
+      this.answers &&
+      this.#requestsPlacementInputs &&
+      this.#clusterView?.pacemaker != null &&
+      !this.#hasInputsRequestEnded()
+    );
   }
 
   /**
@@ -122,10 +125,10 @@ export class PacemakerNodeSource extends PolledSource {
     return !this.asking && !this.awaitsPlacementInputs && !this.late;
   }
 
-  /** Sets whether the reasons are requested after each change. */
+  /** Sets whether the placement inputs are requested after each change. */
   setRequestsReasons(isEnabled: boolean): void {
-    this.#requestsReasons = isEnabled;
-    if (isEnabled && this.#clusterView?.pacemaker != null && this.#explainedResponse !== this.#response)
+    this.#requestsPlacementInputs = isEnabled;
+    if (isEnabled && this.#clusterView?.pacemaker != null && this.#responseWithInputs !== this.#lastResponse)
       this.notifyChange();
   }
 
@@ -137,41 +140,43 @@ export class PacemakerNodeSource extends PolledSource {
 
   override close(): void {
     super.close();
-    this.#watch?.close();
+    this.#watchSocket?.close();
   }
 
-  /** Opens the watch if necessary, requests the state, and requests its reasons if they are needed and not known. */
+  /**
+   * Opens the watch if necessary, and requests the state. Also requests the placement inputs, if they are needed and
+   * not known.
+   */
   protected async pollOnce(): Promise<void> {
     this.#mayHaveChanged = false;
     this.#polledAt = performance.now();
-    if (this.#watch === null && !this.#cannotWatch) this.#openWatch();
+    if (this.#watchSocket === null && !this.#isWatchUnsupported) this.#openWatch();
     try {
-      const report = await this.#request('state', timingMs.response);
-      const response = withoutTimes(report);
-      const clusterView = response === this.#response ? this.#clusterView : parseNodeClusterView(report);
-      // The first response always gets its reasons, because it is not known yet which node's report will stand for the
-      // cluster.
-      const needsReasons = this.#requestsReasons || this.#clusterView === null;
-      if (needsReasons && clusterView?.pacemaker != null && this.#explainedResponse !== response) {
-        // The response is held back until its reasons arrive, so that both are shown together. If the reasons take
+      const rawResponse = await this.#request('state', timingMs.response);
+      const response = removeTimestamps(rawResponse);
+      const clusterView = response === this.#lastResponse ? this.#clusterView : parseNodeClusterView(rawResponse);
+      // The first poll always requests them, because the observer has not selected a node yet.
+      const needsPlacementInputs = this.#requestsPlacementInputs || this.#clusterView === null;
+      if (needsPlacementInputs && clusterView?.pacemaker != null && this.#responseWithInputs !== response) {
+        // The response is held back until its placement inputs arrive, so that both are shown together. If they take
         // long, this timer shows the response without them.
         const cancelTimer = nodeTimers.after(timingMs.reasons, () => {
           this.#acceptResponse(response, clusterView);
           this.recordResponse();
           if (this.open) this.options.onChange();
         });
-        await this.#readReasons(response).finally(cancelTimer);
+        await this.#readPlacementInputs(response).finally(cancelTimer);
       }
       this.#acceptResponse(response, clusterView);
       this.recordResponse();
-      this.#noteLate(clusterView !== null && clusterView.unresponsiveDaemons.length > 0);
+      this.#recordLateness(clusterView !== null && clusterView.unresponsiveDaemons.length > 0);
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
-      // A watch that failed on an unresponsive node does not prove that its image lacks `cluster-watch`, so the watch
-      // is tried again.
-      this.#cannotWatch = false;
+      // A watch that failed on an unresponsive node does not prove that its image lacks `cluster-watch`, so try it
+      // again.
+      this.#isWatchUnsupported = false;
       this.recordNoResponse();
-      this.#noteLate(true);
+      this.#recordLateness(true);
     } finally {
       this.#lastPollDurationMs = performance.now() - this.#polledAt;
     }
@@ -202,40 +207,40 @@ export class PacemakerNodeSource extends PolledSource {
   }
 
   /** Records whether the last poll got no response or an incomplete one, and since when that has been so. */
-  #noteLate(late: boolean): void {
-    this.#lateSince = late ? (this.#lateSince ?? this.#polledAt) : null;
+  #recordLateness(isLate: boolean): void {
+    this.#lateSince = isLate ? (this.#lateSince ?? this.#polledAt) : null;
   }
 
   /** Stores a response that differs from the last one, and reports if the membership has changed. */
   #acceptResponse(response: string, clusterView: NodeClusterView | null): void {
-    if (response === this.#response || clusterView === null) return;
+    if (response === this.#lastResponse || clusterView === null) return;
     const previousView = this.#clusterView;
     this.#clusterView = clusterView;
-    this.#response = response;
+    this.#lastResponse = response;
     if (previousView !== null && getMembershipKey(previousView) !== getMembershipKey(clusterView))
       this.options.onMembers();
   }
 
-  /** Whether the reasons for the last response are known, or did not arrive in time. */
-  #isExplained(): boolean {
-    return this.#response === this.#explainedResponse || this.#response === this.#unexplainedResponse;
+  /** Whether the placement inputs for the last response have either arrived or timed out. */
+  #hasInputsRequestEnded(): boolean {
+    return this.#lastResponse === this.#responseWithInputs || this.#lastResponse === this.#responseWhoseInputsFailed;
   }
 
-  /** Requests the reasons. They stay unknown if they do not arrive in time. */
-  async #readReasons(response: string): Promise<void> {
+  /** Requests the placement inputs. They stay unknown if they do not arrive in time. */
+  async #readPlacementInputs(response: string): Promise<void> {
     try {
-      this.#reasons = parsePlacementInputs(await this.#request('why', timingMs.why));
-      this.#explainedResponse = response;
+      this.#placementInputs = parsePlacementInputs(await this.#request('why', timingMs.why));
+      this.#responseWithInputs = response;
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
-      this.#unexplainedResponse = response;
+      this.#responseWhoseInputsFailed = response;
     }
   }
 
   /** Starts the request `watch`. If it ends before its first line, the node's image is assumed not to support it. */
   #openWatch(): void {
     const watch = this.options.sockets.open(socket);
-    this.#watch = watch;
+    this.#watchSocket = watch;
     watch.onText((text) => {
       this.#lastWatchLineAt = performance.now();
       this.#isWatching = true;
@@ -248,9 +253,9 @@ export class PacemakerNodeSource extends PolledSource {
       }
     });
     watch.onClose(() => {
-      if (this.#watch !== watch) return;
-      this.#watch = null;
-      this.#cannotWatch = !this.#isWatching;
+      if (this.#watchSocket !== watch) return;
+      this.#watchSocket = null;
+      this.#isWatchUnsupported = !this.#isWatching;
       this.#isWatching = false;
     });
     watch.write('watch\n');
@@ -264,8 +269,8 @@ export class PacemakerNodeSource extends PolledSource {
 }
 
 /** Removes the timestamps, which differ in every response. */
-function withoutTimes(report: string): string {
-  return report.replace(/^Date:.*$|last_updated="[^"]*"|<last_update time="[^"]*"\/>/gm, '');
+function removeTimestamps(rawResponse: string): string {
+  return rawResponse.replace(/^Date:.*$|last_updated="[^"]*"|<last_update time="[^"]*"\/>/gm, '');
 }
 
 /** Returns a fingerprint of the membership, as this node sees it. */
