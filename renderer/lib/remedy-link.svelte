@@ -11,7 +11,7 @@
     /** Whether to show only the remedy's title in bold, because its button is elsewhere. */
     isName?: boolean;
   }
-  let { lab, remedy, isName = false }: Props = $props();
+  let { lab, remedy, isName: showsTitleOnly = false }: Props = $props();
 
   const shell = getShell();
   const recipe = $derived(shell.stores.recipe(shell.stores.lab(lab)?.recipe ?? ''));
@@ -19,7 +19,7 @@
   const actions = $derived(recipe?.actions ?? shell.stores.recipes?.flatMap((anyRecipe) => anyRecipe.actions) ?? []);
 </script>
 
-{#if isName}<b>{formatRemedyTitle(remedy, actions).replace(/…$/, '')}</b>{:else}<button
+{#if showsTitleOnly}<b>{formatRemedyTitle(remedy, actions).replace(/…$/, '')}</b>{:else}<button
     type="button"
     data-remedy={remedy.do}
     onclick={() => void new RemedyRunner(shell).apply(lab, remedy)}

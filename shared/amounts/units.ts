@@ -1,6 +1,6 @@
-/** A kind of quantity (duration, size, rate, percentage), with the units that people write for it. */
+/** A kind of quantity (duration, size, rate or percentage), with the units that people write for it. */
 export interface Measure {
-  /** Follows "must be", e.g. `a duration`. */
+  /** What an error message says that a value must be, e.g. `a duration`. */
   readonly description: string;
   /** The usual spellings, for messages and the reference. */
   readonly units: readonly string[];
@@ -9,7 +9,7 @@ export interface Measure {
   /** Whether several parts add up, as in `1m30s`. */
   readonly hasSums: boolean;
   /**
-   * Returns a unit's size as a multiple of the smallest unit. Undefined if it is no unit of this quantity.
+   * Returns a unit's size as a multiple of the smallest unit, or undefined if the unit does not belong to this measure.
    * @param resultUnit the unit that the amount is converted to
    */
   getFactor(unit: string, resultUnit: string): number | undefined;
@@ -37,7 +37,7 @@ const duration: Measure = {
   getFactor: (unit) => durationUnits.find(([spellings]) => spellings.test(unit))?.[1],
 };
 
-/** Returns the exponent of a prefix: 1 for `k`, 2 for `M`, and so on. */
+/** Returns the exponent of a unit's prefix: 0 for none, 1 for `k`, 2 for `M`, and so on. */
 const getPrefixPower = (prefix: string) => (prefix === '' ? 0 : 'kmgt'.indexOf(prefix.toLowerCase()) + 1);
 
 const size: Measure = {
@@ -49,10 +49,10 @@ const size: Measure = {
     // Matches e.g. `G`, `GB`, `GiB`, `b` and `bytes`, and captures the prefix and the `i` of a binary unit.
     const parts = /^(?:([kmgt])(i?)b?|b|bytes?)$/i.exec(unit);
     if (parts === null) return undefined;
-    const [, prefix = '', binary = ''] = parts;
+    const [, prefix = '', binaryMarker = ''] = parts;
     const isResultBinary = /i/i.test(resultUnit); // the `i` of `MiB`
-    // If the result is in a binary unit, as memory is, `1G` and `1GB` mean 1024 MiB, as for `docker run --memory`.
-    const isBinary = binary !== '' || isResultBinary;
+    // If the result is in a binary unit, as memory is, `1G` and `1GB` mean 1 GiB, as for `docker run --memory`.
+    const isBinary = binaryMarker !== '' || isResultBinary;
     return (isBinary ? 1024 : 1000) ** getPrefixPower(prefix);
   },
 };
@@ -63,11 +63,12 @@ const rate: Measure = {
   pattern: '[kKmMgG]|[kKmMgG]?(?:bits?(?:/s)?|[bB](?:ps|/s))',
   hasSums: false,
   getFactor(unit) {
-    const [, prefix = '', rest = ''] = /^([kmg]?)(.*)$/is.exec(unit) ?? [];
+    const [, prefix = '', baseUnit = ''] = /^([kmg]?)(.*)$/is.exec(unit) ?? [];
     // `k`, `kbit` and `kbps` count bits. With a capital B, as in `kB/s`, a unit counts bytes.
-    const isBits = (prefix !== '' && rest === '') || /^bits?(?:\/s)?$/i.test(rest) || /^b(?:ps|\/s)$/.test(rest);
+    const isBits =
+      (prefix !== '' && baseUnit === '') || /^bits?(?:\/s)?$/i.test(baseUnit) || /^b(?:ps|\/s)$/.test(baseUnit);
     if (isBits) return 1000 ** getPrefixPower(prefix);
-    return /^B(?:ps|\/s)$/.test(rest) ? 8 * 1000 ** getPrefixPower(prefix) : undefined;
+    return /^B(?:ps|\/s)$/.test(baseUnit) ? 8 * 1000 ** getPrefixPower(prefix) : undefined;
   },
 };
 
@@ -79,11 +80,11 @@ const percentage: Measure = {
   getFactor: (unit) => (/^(?:%|percent)$/i.test(unit) ? 1 : undefined),
 };
 
-/** All quantities that have units. */
+/** All measures, by name. */
 export const measures = { duration, size, rate, percentage } as const;
 
 /**
- * Returns the quantity that a unit measures. Null for things that are counted, e.g. `replicas`, and for a letter such
+ * Returns the measure to which a unit belongs. Null for things that are counted, e.g. `replicas`, and for a letter such
  * as `m`, which is ambiguous.
  */
 export const findMeasure = (unit: string): Measure | null =>

@@ -1,48 +1,48 @@
 import * as v from 'valibot';
 
-/** The limits of a packet capture: the default (`usual`), and the range that can be requested. */
+/** The limits of a packet capture. */
 export const captureLimits = {
   seconds: { usual: 600, most: 86_400 },
   bytes: { usual: 100e6, least: 1000, most: 1e12 },
-  /** The limits of a capture in the app, which holds its packets in memory. */
+  /** A capture in the app holds its packets in memory, so it has lower limits. */
   kept: { bytes: 50e6, packets: 200_000 },
-  /** The Results screen stores the packets of this many captures, the newest. */
+  /** The Results screen stores the packets of only this many captures, the newest ones. */
   files: 5,
-  /** Each interface has its own tcpdump. */
+  /** The most interfaces that one capture listens on. Each needs its own tcpdump. */
   interfaces: 32,
 } as const;
 
-const within = (least: number, most: number) => v.pipe(v.number(), v.minValue(least), v.maxValue(most));
+const numberBetween = (min: number, max: number) => v.pipe(v.number(), v.minValue(min), v.maxValue(max));
 
 export const captureInput = {
   /** The nodes to capture on. Empty for all running nodes. */
   nodes: v.pipe(v.array(v.string()), v.maxLength(1000)),
-  /** Capture only what these nodes send to each other. */
+  /** Whether to capture only what these nodes send to each other. */
   link: v.optional(v.boolean()),
-  /** `NetworkView.role`. Default: all networks of the lab. */
+  /** The role of the network to capture on, e.g. `mgmt`. Default: all networks of the lab. */
   network: v.optional(v.string()),
-  /** As in pcap-filter(7). */
+  /** A filter expression, as in pcap-filter(7). */
   filter: v.optional(v.string()),
-  seconds: v.optional(within(1, captureLimits.seconds.most)),
-  /** The maximum size of the file. */
-  bytes: v.optional(within(captureLimits.bytes.least, captureLimits.bytes.most)),
-  packets: v.optional(v.pipe(within(1, Number.MAX_SAFE_INTEGER), v.integer())),
+  seconds: v.optional(numberBetween(1, captureLimits.seconds.most)),
+  /** The maximum size of the pcap file. */
+  bytes: v.optional(numberBetween(captureLimits.bytes.least, captureLimits.bytes.most)),
+  packets: v.optional(v.pipe(numberBetween(1, Number.MAX_SAFE_INTEGER), v.integer())),
 };
 
 export type CaptureRequest = v.InferOutput<v.ObjectSchema<typeof captureInput, undefined>>;
 
 /** A packet in a list. `quorate capture --json` prints it. */
 export interface PacketRow {
-  /** From 1, as Wireshark counts in the saved file. */
+  /** The packet's number, counted from 1, as Wireshark shows it for the saved file. */
   readonly number: number;
   /** Microseconds since 1970, by the clock of the engine. */
   readonly micros: number;
-  /** `NetworkView.role`. */
+  /** The role of its network, e.g. `mgmt`. */
   readonly network: string;
-  /** The name of a node, or else an address. */
+  /** The sender: the name of a node, or else an address. The same goes for the receiver. */
   readonly from: string;
   readonly to: string;
-  /** What the recipe calls the port, or else e.g. `TCP 8080` or `ARP`. */
+  /** The recipe's name for the packet's port, or else e.g. `TCP 8080` or `ARP`. */
   readonly service: string;
   /** The size of the whole frame. */
   readonly bytes: number;
@@ -64,7 +64,7 @@ export interface CaptureEnd {
    * on.
    */
   readonly reason: 'limit' | 'stopped' | 'gone' | 'failed';
-  /** Whole sentences. */
+  /** The reason in whole sentences. */
   readonly text: string;
   /**
    * The number of packets that are missing because they were not read in time. Null if a tcpdump exited without
@@ -77,26 +77,26 @@ export interface CaptureEnd {
 export interface CaptureView {
   readonly id: string;
   readonly request: CaptureRequest;
-  /** Null while it runs. */
+  /** Why the capture has ended. Null while it runs. */
   readonly end: CaptureEnd | null;
   readonly packets: number;
-  /** Size of the file. */
+  /** The size of the pcap file. */
   readonly bytes: number;
   /** The time of the first packet, as in `PacketRow.micros`. */
   readonly firstMicros: number | null;
-  /** What has happened to single nodes, in whole sentences. */
+  /** Sentences about what has happened to individual nodes during the capture. */
   readonly notes: readonly string[];
-  /** Most bytes first. */
+  /** Sorted by size, largest first. */
   readonly conversations: readonly CaptureConversation[];
-  /** The services of which messages were decoded, in the order of the recipe. */
+  /** The services whose messages were decoded, in the order of the recipe. */
   readonly decoded: readonly string[];
   /** Grows whenever something has changed. */
   readonly revision: number;
 }
 
-/** A value of the topic `capture`. */
+/** The state of a lab's capture, as the topic `capture` sends it. */
 export interface CaptureState {
-  /** What a new capture is waiting for. Null if none is being started. */
+  /** While a new capture is being started, a text that says what it is waiting for. Otherwise null. */
   readonly starting: string | null;
   readonly capture: CaptureView | null;
 }
@@ -134,22 +134,22 @@ export interface MessageRow extends ProtocolMessage, Pick<PacketRow, 'micros' | 
   readonly ackedMicros: number | null;
 }
 
-/** A run of consecutive routine messages, folded into one row. */
+/** Consecutive routine messages, folded into one row. */
 export interface FoldRow {
   readonly type: 'fold';
   readonly micros: number;
   readonly untilMicros: number;
   readonly count: number;
-  /** Who sent or received them. */
+  /** The parties that sent or received these messages. */
   readonly among: readonly string[];
 }
 
 /** The sequence diagram of one service's messages. */
 export interface SequenceDiagram {
-  /** The columns, sorted by name. */
+  /** The senders and receivers, sorted by name. Each is a column. */
   readonly parties: readonly string[];
   readonly rows: readonly (MessageRow | FoldRow)[];
-  /** The number of rows before the first one. */
+  /** The number of earlier rows that are not included in `rows`. */
   readonly earlier: number;
 }
 
@@ -166,12 +166,12 @@ export interface PcapChunk {
 export const storedCapture = v.object({
   lab: v.string(),
   at: v.number(),
-  /** E.g. `on node-1: not arp`. */
+  /** Where the capture listened, and its filter, e.g. `on node-1: not arp`. */
   place: v.string(),
   packets: v.number(),
   bytes: v.number(),
   hasFailed: v.boolean(),
-  /** Why it has ended by itself, and what is missing. Can be empty. */
+  /** Why it has ended, unless the user stopped it, and which packets are missing. Can be empty. */
   notes: v.string(),
 });
 export type StoredCapture = v.InferOutput<typeof storedCapture>;

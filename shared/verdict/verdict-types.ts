@@ -5,8 +5,8 @@ import type { Warning } from '../model/warning.ts';
 import type { SeverityColour, StripCell } from './strip-cell.ts';
 
 /**
- * The status icon in the app. `ok`: a check. `warn`: a triangle. `danger`: an octagon. `run`: an arc. `todo`: a dot.
- * `stopped`: a square.
+ * A status in the app, with its icon. `ok`: a check. `warn`: a triangle. `danger`: an octagon. `run`: an arc. `todo`: a
+ * dot. `stopped`: a square.
  */
 export type StatusMark = 'ok' | 'warn' | 'danger' | 'run' | 'todo' | 'stopped';
 
@@ -15,24 +15,24 @@ export interface Verdict {
   /** E.g. `Can lose any 1 node`. */
   readonly text: string;
   /**
-   * The text as a clause for the middle of a sentence, e.g. `can lose any 1 node`. Only set if it is about which nodes
-   * can be lost.
+   * The text as a clause for the middle of a sentence, e.g. `can lose any 1 node`. Only set if the headline says which
+   * nodes can be lost.
    */
   readonly clause?: string;
-  /** The second line. Can be empty. */
+  /** The second line of the headline. Can be empty. */
   readonly detail: string;
   readonly mark: StatusMark;
   /** The background colour of the strip. */
   readonly ground: SeverityColour;
-  /** One summary for each database. */
+  /** The strip's summary of each database. */
   readonly cells: readonly StripCell[];
   /** The running members whose loss, one at a time, would not stop writes. */
   readonly expendable: readonly string[];
   /** How many members can fail at once, whichever they are. */
   readonly margin: number;
   /**
-   * Every node and server works, clients can write, and no warning reports a fault. The lab can still be too small to
-   * lose a node.
+   * Whether every node and server works, clients can write, and no warning reports a fault. The lab can still be too
+   * small to lose a node.
    */
   readonly healthy: boolean;
 }
@@ -45,23 +45,23 @@ export interface VerdictInput {
     readonly state: NodeState;
     readonly cut?: boolean;
     readonly auxiliary?: string;
-    /** Clients reach the cluster through this node, e.g. a load balancer. */
+    /** Set if clients reach the cluster through this node, e.g. a load balancer. */
     readonly entry?: true;
-    /** The node is not a member of the cluster. */
+    /** Set if the product reports that the node is not a member of the cluster. */
     readonly outside?: true;
     /** The machine that runs the node. */
     readonly host?: string;
-    /** Whether the node responds. Missing in a LabSummary. */
+    /** The result of polling the node. Missing in a LabSummary. */
     readonly answers?: { readonly answers: boolean; readonly asking?: true };
   }[];
   readonly databases: readonly DatabaseView[];
   readonly warnings?: readonly Warning[];
-  /** Some checks that could lower the margin are still running. */
+  /** Set while some checks that could lower the margin are still running. */
   readonly unsettled?: true;
-  /** A challenge hides the lab's status. */
+  /** Set if a challenge hides the lab's status. */
   readonly concealed?: true;
   /** Set while a snapshot pauses the nodes. */
   readonly saving?: SnapshotPause;
-  /** See `LabView.failedRepairs`. */
+  /** The keys (`getRepairKey`) of the repairs that have just failed. */
   readonly failedRepairs?: readonly string[];
 }

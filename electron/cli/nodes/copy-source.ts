@@ -20,10 +20,14 @@ const statBlockBytes = 512;
 const zeros = Buffer.alloc(65_536);
 const slash = Buffer.from('/');
 
+/** A hole is a run of zeros in a sparse file. */
+const frameTypes = { folder: 'D', file: 'F', fileChunk: 'B', hole: 'Z', symbolicLink: 'L', namedPipe: 'P' } as const;
+/** The numeric field of a frame that needs neither a mode nor a length. */
+const unusedNumber = 0;
+
 /**
- * The sending side of `quorate cp` into a node: reads local files and sends them as frames. A frame is a message with a
- * type letter: `D` a folder, `F` a file, `B` bytes of that file, `Z` a hole (a run of zeros) in it, `L` a symbolic
- * link, `P` a named pipe. `resources/node-programs/send-files.pl` applies the same rules when a node is the source.
+ * The sending side of `quorate cp` into a node: reads local files, and sends them as messages called frames.
+ * `resources/node-programs/send-files.pl` applies the same rules when a node is the source.
  */
 export class LocalCopySource {
   constructor(
@@ -34,25 +38,26 @@ export class LocalCopySource {
   /**
    * Sends a file or a folder recursively. A symbolic link is followed if it is the root of the copy, but not inside a
    * folder.
-   * @param relative the path below the root of the copy, which is empty for the root itself
+   * @param relativePath the path below the root of the copy, which is empty for the root itself
    * @throws LabError, and the errors of `node:fs`
    */
-  async send(path: Buffer, relative: Buffer = Buffer.alloc(0)): Promise<void> {
-    const isRoot = relative.length === 0;
+  async send(path: Buffer, relativePath: Buffer = Buffer.alloc(0)): Promise<void> {
+    const isRoot = relativePath.length === 0;
     try {
       const stats = isRoot ? fs.statSync(path) : fs.lstatSync(path);
-      if (stats.isFile()) await this.#sendFile(path, relative);
+      if (stats.isFile()) await this.#sendFile(path, relativePath);
       else if (stats.isDirectory()) {
         const names = fs.readdirSync(path, 'buffer').sort((a, b) => a.compare(b));
-        await this.#sendFrame(encodeCopyFrame('D', getMode(stats), relative));
+        await this.#sendFrame(encodeCopyFrame(frameTypes.folder, getMode(stats), relativePath));
         for (const name of names)
-          await this.send(joinBytePath(path, name), isRoot ? name : Buffer.concat([relative, slash, name]));
+          await this.send(joinBytePath(path, name), isRoot ? name : Buffer.concat([relativePath, slash, name]));
       } else if (isRoot) throw createFsError(path, 'Neither a file nor a folder');
       else if (stats.isSymbolicLink()) {
         // The link's path and its target are separated by a zero byte.
-        const content = Buffer.concat([relative, Buffer.alloc(1), fs.readlinkSync(path, 'buffer')]);
-        await this.#sendFrame(encodeCopyFrame('L', 0, content));
-      } else if (stats.isFIFO()) await this.#sendFrame(encodeCopyFrame('P', getMode(stats), relative));
+        const content = Buffer.concat([relativePath, Buffer.alloc(1), fs.readlinkSync(path, 'buffer')]);
+        await this.#sendFrame(encodeCopyFrame(frameTypes.symbolicLink, unusedNumber, content));
+      } else if (stats.isFIFO())
+        await this.#sendFrame(encodeCopyFrame(frameTypes.namedPipe, getMode(stats), relativePath));
       else if (stats.isSocket()) this.remarks.note(`${path.toString()} is a socket, and was left out.`);
       else this.remarks.skip(`${path.toString()} is a device.`);
     } catch (error) {
@@ -65,16 +70,16 @@ export class LocalCopySource {
    * Sends one file. A file that grows, such as a log, is sent up to its initial size. A file of size 0 is read to its
    * end, since files in `/proc` report that size.
    */
-  async #sendFile(path: Buffer, relative: Buffer): Promise<void> {
+  async #sendFile(path: Buffer, relativePath: Buffer): Promise<void> {
     const fd = fs.openSync(path, 'r');
     try {
       const statsBefore = fs.fstatSync(fd);
       const { size } = statsBefore;
-      await this.#sendFrame(encodeCopyFrame('F', getMode(statsBefore), relative));
+      await this.#sendFrame(encodeCopyFrame(frameTypes.file, getMode(statsBefore), relativePath));
       // A file with fewer blocks than its size needs may have holes. A compressing file system also reports fewer
       // blocks, so this only decides whether to scan for holes.
       const isSparse = statsBefore.blocks * statBlockBytes < size;
-      // `sendLarge` sends the start of a large file by a faster method. The remaining bytes follow as frames.
+      // The start of a large file is sent by a faster method. The remaining bytes follow as frames.
       const sentBytes = isSparse
         ? 0
         : await this.inboundCopy.sendLarge(size, (start, end) => readChunks(fd, start, end, chunkBytes));
@@ -82,7 +87,11 @@ export class LocalCopySource {
       const maxChunkBytes = isSparse || size === 0 ? zeros.length : chunkBytes;
       for (const bytes of readChunks(fd, sentBytes, endOffset, maxChunkBytes)) {
         const isHole = isSparse && bytes.equals(zeros.subarray(0, bytes.length));
-        await this.#sendFrame(isHole ? encodeCopyFrame('Z', bytes.length) : encodeCopyFrame('B', 0, bytes));
+        await this.#sendFrame(
+          isHole
+            ? encodeCopyFrame(frameTypes.hole, bytes.length)
+            : encodeCopyFrame(frameTypes.fileChunk, unusedNumber, bytes),
+        );
       }
       const statsAfter = fs.fstatSync(fd);
       if (statsAfter.size < size) throw createFsError(path, 'It became shorter while it was read', 'EIO');

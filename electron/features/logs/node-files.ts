@@ -12,10 +12,10 @@ export interface NodeLogFile {
   readonly size: number;
   readonly changedAt: Millis;
   /** Reads the file's text from this byte offset up to `size`. */
-  readonly read: (start: number) => Promise<string>;
+  readonly read: (startOffset: number) => Promise<string>;
 }
 
-type Reader = Pick<Engine, 'exec' | 'copyEndFrom'>;
+type LogEngine = Pick<Engine, 'exec' | 'copyEndFrom'>;
 
 /** The timeout for a command that only reads a file. */
 const readTimeoutMs = 10_000;
@@ -25,7 +25,7 @@ const readTimeoutMs = 10_000;
  * @throws LabError 'node/not-running' | 'command/failed' | 'engine/*'
  */
 export async function listLogsOfRunningNode(
-  engine: Reader,
+  engine: LogEngine,
   { id, timeoutFactor = 1 }: FoundNode,
   logs: readonly LogFile[],
   signal: AbortSignal,
@@ -42,21 +42,25 @@ export async function listLogsOfRunningNode(
   const errors = statResult.stderr.split('\n').filter((line) => line !== '' && !line.includes('No such file'));
   if (errors.length > 0) throw new LabError('command/failed', errors.join(' '));
   return statResult.stdout.split('\n').flatMap((line) => {
-    const [inode = '', size, seconds, user, group, path] = line.split(' ');
-    const log = logs.find((one) => one.path === path);
+    const [inode = '', size, modifiedAtSeconds, userId, groupId, path] = line.split(' ');
+    const log = logs.find((candidate) => candidate.path === path);
     if (log === undefined) return [];
-    const read = async (start: number) => {
-      const range = [`skip=${start}`, `count=${Number(size) - start}`, 'iflag=skip_bytes,count_bytes'];
-      const dd = ['dd', `if=${path}`, ...range, 'bs=64K', 'status=none'];
-      let result = await run(...dd);
+    const read = async (startOffset: number) => {
+      const rangeOptions = [
+        `skip=${startOffset}`,
+        `count=${Number(size) - startOffset}`,
+        'iflag=skip_bytes,count_bytes',
+      ];
+      const ddArgv = ['dd', `if=${path}`, ...rangeOptions, 'bs=64K', 'status=none'];
+      let result = await run(...ddArgv);
       // In most nodes, root cannot read the files of other users, but it can switch to the file's owner.
-      const isOwnedByRoot = user === '0';
+      const isOwnedByRoot = userId === '0';
       if (result.exitCode !== 0 && !isOwnedByRoot)
-        result = await run('setpriv', `--reuid=${user}`, `--regid=${group}`, '--clear-groups', ...dd);
+        result = await run('setpriv', `--reuid=${userId}`, `--regid=${groupId}`, '--clear-groups', ...ddArgv);
       if (result.exitCode !== 0) throw new LabError('command/failed', result.stderr.trim());
       return result.stdout;
     };
-    return [{ log, inode, size: Number(size), changedAt: Math.round(Number(seconds) * 1000), read }];
+    return [{ log, inode, size: Number(size), changedAt: Math.round(Number(modifiedAtSeconds) * 1000), read }];
   });
 }
 
@@ -65,8 +69,8 @@ export async function listLogsOfRunningNode(
  * @throws LabError 'engine/*' if its engine does not support that
  */
 export async function copyLogsOfStoppedNode(
-  engine: Reader,
-  { id, since }: FoundNode,
+  engine: LogEngine,
+  { id, since: stoppedAt }: FoundNode,
   logs: readonly LogFile[],
   maxBytes: number,
 ): Promise<readonly NodeLogFile[]> {
@@ -76,9 +80,9 @@ export async function copyLogsOfStoppedNode(
     if (tail === null) continue;
     // `size` is that of the whole file, whereas `bytes` holds only its end.
     const { size, bytes } = tail;
-    const read = (start: number) =>
-      Promise.resolve(new TextDecoder().decode(bytes.subarray(bytes.length - (size - start))));
-    files.push({ log, inode: null, size, changedAt: since ?? Date.now(), read });
+    const read = (startOffset: number) =>
+      Promise.resolve(new TextDecoder().decode(bytes.subarray(bytes.length - (size - startOffset))));
+    files.push({ log, inode: null, size, changedAt: stoppedAt ?? Date.now(), read });
   }
   return files;
 }

@@ -25,10 +25,10 @@ const knownErrors: readonly KnownError[] = [
   ],
   [
     /certificate is valid for 127\.0\.0\.1/,
-    (_node, { folder }) => ({
+    (_node, { folder: stateFolder }) => ({
       message:
         'This is not the certificate of the cluster, but of a single server, or of a node that was reset while it was still a member.',
-      fix: `The certificate of the cluster is ${folder}/cluster.crt on a member. If a node was reset but is still listed, remove it by force first.`,
+      fix: `The certificate of the cluster is ${stateFolder}/cluster.crt on a member. If a node was reset but is still listed, remove it by force first.`,
     }),
   ],
   [
@@ -54,23 +54,23 @@ const knownErrors: readonly KnownError[] = [
   ],
   [
     /The cluster already has a member with (name|address)/,
-    (node, { client }) => ({
+    (node, { client: clientProgram }) => ({
       message: `The cluster still has a member with the name or address of ${node}, from before ${node} was reset.`,
-      fix: `\`${client} cluster remove ${node} --force --yes\` on a member, then retry.`,
+      fix: `\`${clientProgram} cluster remove ${node} --force --yes\` on a member, then retry.`,
     }),
   ],
   [
     /There are no online cluster members/,
-    (_node, { title }) => ({
-      message: `${title} calls every member offline. After a start, this lasts until the first heartbeats.`,
+    (_node, { title: productName }) => ({
+      message: `${productName} calls every member offline. After a start, this lasts until the first heartbeats.`,
       fix: 'Retry in a few seconds.',
     }),
   ],
   [
     /Cluster member not found/,
-    (_node, { admin }) => ({
+    (_node, { admin: adminArgv }) => ({
       message: 'There is no member with this name. A join that never finished leaves a row that no list shows.',
-      fix: `\`${admin.join(' ')} sql global "SELECT name, state FROM nodes"\` shows it with state 1 (pending).`,
+      fix: `\`${adminArgv.join(' ')} sql global "SELECT name, state FROM nodes"\` shows it with state 1 (pending).`,
     }),
   ],
   [
@@ -82,8 +82,8 @@ const knownErrors: readonly KnownError[] = [
   ],
   [
     /receive: header: EOF/,
-    (node, { title }) => ({
-      message: `${title} on ${node} was still connected to the previous leader. Nothing was changed.`,
+    (node, { title: productName }) => ({
+      message: `${productName} on ${node} was still connected to the previous leader. Nothing was changed.`,
       fix: 'Retry. It then connects to the new leader.',
     }),
   ],
@@ -107,14 +107,16 @@ const knownErrors: readonly KnownError[] = [
   ],
   [
     /dial unix .*(no such file|connection refused)/,
-    (node, { title, service }) => ({
-      message: `The ${title} daemon on ${node} is not running.`,
-      fix: `Run \`sv up ${service}\` on ${node}. Its log says why it stopped.`,
+    (node, { title: productName, service: serviceName }) => ({
+      message: `The ${productName} daemon on ${node} is not running.`,
+      fix: `Run \`sv up ${serviceName}\` on ${node}. Its log says why it stopped.`,
     }),
   ],
   [
     /context deadline exceeded/,
-    (node, { title }) => ({ message: `${title} on ${node} got no response from another member in time.` }),
+    (node, { title: productName }) => ({
+      message: `${productName} on ${node} got no response from another member in time.`,
+    }),
   ],
 ];
 
@@ -127,17 +129,17 @@ export function createLxdErrorExplainer(dialect: LxdDialect, preseedPurpose: 'bo
   return (output: string, command: NodeCommand, timedOut: boolean): FailureExplanation | null => {
     if (timedOut && command.words.includes('--preseed'))
       return explainHangingPreseed(dialect, command.node, preseedPurpose);
-    const explain = knownErrors.find(([pattern]) => pattern.test(output))?.[1];
+    const [, explain] = knownErrors.find(([pattern]) => pattern.test(output)) ?? [];
     return explain?.(command.node, dialect) ?? null;
   };
 }
 
 function explainHangingPreseed(
-  { title }: LxdDialect,
+  { title: productName }: LxdDialect,
   node: string,
   preseedPurpose: 'bootstrap' | 'join',
 ): FailureExplanation {
-  const message = `The ${preseedPurpose} of ${node} hangs. ${title} itself has no timeout for it.`;
+  const message = `The ${preseedPurpose} of ${node} hangs. ${productName} itself has no timeout for it.`;
   if (preseedPurpose === 'bootstrap') return { message, fix: `Retry. This resets ${node} and bootstraps it again.` };
   return {
     message,

@@ -14,43 +14,43 @@ import type { RemovalRequest } from '../../core/recipes/lab.ts';
 export const memberLocalKinds = ['instance', 'custom volume'] as const;
 
 /** Returns a shell command that prints the directory of each instance and custom volume of a node. */
-const listLocalDataScript = ({ folder }: LxdDialect) =>
+const buildListLocalDataScript = ({ folder }: LxdDialect) =>
   `ls -d ${folder}/containers/* ${folder}/virtual-machines/* ${folder}/storage-pools/*/custom/* 2>/dev/null`;
 
 /**
- * Builds a command that fails if the node has instances or volumes and so must not be reset. A join creates none: a
- * node that has some was a member before, or was used on its own.
+ * Builds a command that fails if the node has instances or volumes, because a reset would erase them. A join creates
+ * none, so such a node was a member before, or was used on its own.
  */
 export const failIfNodeHasLocalData = (dialect: LxdDialect, node: string): NodeCommand =>
   on(
     node,
     'sh',
     '-c',
-    `if ${listLocalDataScript(dialect)} | grep .; then echo '${resetWouldEraseMessage}'; exit 1; fi`,
+    `if ${buildListLocalDataScript(dialect)} | grep .; then echo '${resetWouldEraseMessage}'; exit 1; fi`,
   );
 
 /**
- * Returns the guard steps that protect a node's instances and custom volumes before the node is removed or wiped. The
- * guard is needed because Quorate removes a stopped member with the product's own `--force`, which silently drops its
- * instances.
- * @param inventory 'known' if the cluster's database lists what the node has; with 'unknown', the node's files are
+ * Returns the guard steps that protect a node's instances and custom volumes before the node is removed or wiped.
+ * Quorate removes a stopped member with the product's own `--force`, which would silently drop its instances.
+ * @param inventory `known` if the cluster's database lists what the node has. With `unknown`, the node's files are
  *   inspected
  * @throws LabError 'input/invalid' if something would or may be lost and `force` is not set
  */
 export function guardLocalData(
   dialect: LxdDialect,
-  lab: LabContext & RemovalRequest,
+  removal: LabContext & RemovalRequest,
   inventory: 'known' | 'unknown',
-  consent = getRemovalConsent(lab),
+  consent = getRemovalConsent(removal),
 ): readonly Step[] {
-  const { node, found } = lab;
+  const { node, found } = removal;
   if (inventory === 'known')
-    return guardNodeLocalEntities(lab, memberLocalKinds, consent, 'Move them to another member, or delete them.');
+    return guardNodeLocalEntities(removal, memberLocalKinds, consent, 'Move them to another member, or delete them.');
   const isRunning = found.nodes.some((container) => container.node === node && container.state === 'running');
   const findLoss = async (operator: Operator): Promise<DataLoss | null> => {
     const listLocalData = isRunning ? listOnRunningNode : listOnStoppedNode;
     const names = await tryRead(listLocalData(operator, dialect, node));
-    if (names === undefined)
+    const areFilesUnreadable = names === undefined;
+    if (areFilesUnreadable)
       return {
         description: `The files of ${node} cannot be read, so it is unknown whether it has instances`,
         advice: `Bring ${node} back first.`,
@@ -67,7 +67,7 @@ export function guardLocalData(
 }
 
 async function listOnRunningNode(operator: Operator, dialect: LxdDialect, node: string): Promise<readonly string[]> {
-  const { stdout } = await operator.attempt(on(node, 'sh', '-c', listLocalDataScript(dialect)));
+  const { stdout } = await operator.attempt(on(node, 'sh', '-c', buildListLocalDataScript(dialect)));
   // The last part of each path is the name.
   return stdout.split('\n').flatMap((path) => /[^/]+$/.exec(path) ?? []);
 }

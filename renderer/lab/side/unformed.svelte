@@ -4,21 +4,22 @@
   import { labWords } from '../words.ts';
   import Unbroken from '../../parts/unbroken.svelte';
 
-  // A note in the lab's side panel that no cluster has been formed, either on request or because the deploy is
-  // unfinished.
+  // A note in the lab's side panel that no cluster has been formed: the lab was deployed with `form=false`, or its
+  // deploy is unfinished.
   const lab = getLab();
   const words = labWords.entities;
-  const isIntended = $derived(lab.view?.state !== 'incomplete');
-  /** The product's command that creates a cluster. */
-  const command = $derived(lab.recipe?.console.find((line) => / init\b/.test(line)));
+  const isUnformedOnPurpose = $derived(lab.view?.state !== 'incomplete');
+  /** The command that creates a cluster, from the commands that the recipe suggests for a node's shell. */
+  const initCommand = $derived(lab.recipe?.console.find((line) => / init\b/.test(line)));
 </script>
 
 <div class="unformed" role="note">
   <Mark kind="todo" />
   <p>
     <b>{words.unformed}</b>
-    {isIntended ? words.unformedText : words.unfinished}
-    {#if isIntended && command !== undefined}{words.unformedTry} <code><Unbroken text={command} /></code>.{/if}
+    {isUnformedOnPurpose ? words.unformedText : words.unfinished}
+    {#if isUnformedOnPurpose && initCommand !== undefined}{words.unformedTry}
+      <code><Unbroken text={initCommand} /></code>.{/if}
   </p>
 </div>
 

@@ -25,7 +25,7 @@ export const linkWords = {
     drawn: 'Bad links between the nodes',
     lane: 'Links',
     healed: 'Links healed',
-    badOf: (number: number) => formatCountWithNoun(number, 'bad link'),
+    badOf: (count: number) => formatCountWithNoun(count, 'bad link'),
     side: (letters: string) => `side ${letters}`,
     sideTitle: (letter: string) => `Side ${letter}`,
     bridge: 'Bridge',
@@ -52,7 +52,7 @@ export const linkWords = {
       untilHealed: 'until healed',
     },
     /** Formats a field's validation error. It drops the unit from the title, so `Delay (ms)` becomes `Delay`. */
-    wrong: (title: string, why: string) => `${title.replace(/ \(.*/, '')} ${why}.`,
+    wrong: (title: string, reason: string) => `${title.replace(/ \(.*/, '')} ${reason}.`,
 
     form: {
       title: 'Link',
@@ -72,7 +72,7 @@ export const linkWords = {
       nothing: 'Enter a delay, a loss or a rate, or cut the link.',
       jitter: 'Jitter cannot be more than the delay.',
       does: (isCut: boolean) => (isCut ? 'Cut the link' : 'Degrade the link'),
-      question: (does: string, from: string, to: string) => `${does} between ${from} and ${to}?`,
+      question: (action: string, from: string, to: string) => `${action} between ${from} and ${to}?`,
       fault: 'Fault',
       lasts: 'Lasts',
       for: (seconds: number) => formatRemaining(seconds * 1000),

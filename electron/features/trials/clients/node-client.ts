@@ -8,12 +8,17 @@ import { LocalServerConnection } from './local-server-connection.ts';
 import { catchFailureMessage } from '../condition-waiter.ts';
 
 /**
- * The delays between operations. A read returns all rows, so the delay after it grows by `perRow` for each row, which
- * keeps the load on the server constant.
+ * The delays between operations. A read returns all rows, so the delay after it grows with their number, which keeps
+ * the load on the server constant.
  */
-const delaysMs = { write: defaultWriteIntervalMs, read: 400, perRow: 0.25, unconnected: 500 } as const;
+const delaysMs = {
+  afterWrite: defaultWriteIntervalMs,
+  afterRead: 400,
+  perRowRead: 0.25,
+  afterNoConnection: 500,
+} as const;
 
-/** The factor on all delays of a costly client, which starts a process for each request. */
+/** The factor on all delays of a costly client, which is one that starts a process for each request. */
 const costlyDelayFactor = 2.5;
 /** The longest delay after a write of a costly client, before that factor is applied. */
 const maxCostlyDelayMs = 1000;
@@ -22,7 +27,7 @@ type Read = ClientHistory['reads'][number];
 
 export interface NodeClientOptions {
   readonly node: string;
-  /** The series name of each client in the trial, by node. */
+  /** The name of each client's series, by the client's node. */
   readonly series: ReadonlyMap<string, string>;
   /**
    * Creates a test client on the node. Writes and reads each get their own, so that a read does not wait behind a write
@@ -33,10 +38,10 @@ export interface NodeClientOptions {
 
 /**
  * A trial's test client that is pinned to the server on its own node, whatever that server's role. It sends one
- * numbered write at a time, never retries a failed one, and optionally reads all rows to detect stale reads. All times
- * are taken in this process, so a write that ends before a read begins was really acknowledged before it.
+ * numbered write at a time, and never retries a failed one. Optionally, it also reads all rows, to detect stale reads.
+ *
  * A write ends as `acknowledged`, as `refused` (no connection, or the server responded with an error), or as `unknown`
- * (no response). A server only accepts a write if it has the series' mark, a row that registers the series.
+ * (no response). All times are taken in this process, so those of writes and reads can be compared.
  */
 export class NodeClient {
   readonly node: string;
@@ -47,17 +52,17 @@ export class NodeClient {
   areWritesPaused = false;
   readonly #reads: Read[] = [];
   readonly #delayFactor: number;
-  #reader: LocalServerConnection | null = null;
+  #readConnection: LocalServerConnection | null = null;
   #isRunning = false;
 
   constructor(private readonly options: NodeClientOptions) {
-    const { node, series, client } = options;
+    const { node, series: seriesByNode, client } = options;
     this.node = node;
-    this.series = series.get(node) ?? node;
+    this.series = seriesByNode.get(node) ?? node;
     const writeClient = client();
     this.server = new LocalServerConnection(writeClient, node);
     this.#delayFactor = writeClient.isCostly === true ? costlyDelayFactor : 1;
-    this.history = new WriteHistory(delaysMs.write * this.#delayFactor);
+    this.history = new WriteHistory(delaysMs.afterWrite * this.#delayFactor);
   }
 
   /**
@@ -71,20 +76,20 @@ export class NodeClient {
     return { node: this.node, writes, reads: this.#reads.map((read) => ({ ...read, ms: read.ms - originAt })) };
   }
 
-  /** Starts the write loop, and with `reads` the read loop. Call it only once. */
+  /** Starts the write loop, and optionally the read loop. Call it only once. */
   start({ reads }: { readonly reads: boolean }): void {
     this.#isRunning = true;
     void this.#repeat(() => this.#write());
     if (!reads) return;
-    const reader = new LocalServerConnection(this.options.client(), this.node);
-    this.#reader = reader;
-    void this.#repeat(() => this.#read(reader));
+    const readConnection = new LocalServerConnection(this.options.client(), this.node);
+    this.#readConnection = readConnection;
+    void this.#repeat(() => this.#read(readConnection));
   }
 
-  /** Stops writes and reads. The connection of {@link server} stays open. */
+  /** Stops writes and reads. {@link writeConnection} stays open. */
   stop(): void {
     this.#isRunning = false;
-    this.#reader?.close();
+    this.#readConnection?.close();
   }
 
   close(): void {
@@ -102,7 +107,7 @@ export class NodeClient {
 
   /** Sends one write, and records its result. Returns the delay until the next write. */
   async #write(): Promise<number> {
-    if (this.areWritesPaused) return delaysMs.write;
+    if (this.areWritesPaused) return delaysMs.afterWrite;
     const { history, server, series } = this;
     const n = history.writes.length + 1;
     const startedAt = Date.now();
@@ -111,7 +116,7 @@ export class NodeClient {
     if (connectFailure !== null) {
       const recordFailure = history.send(n, startedAt);
       recordFailure('refused', Date.now(), connectFailure);
-      return delaysMs.unconnected;
+      return delaysMs.afterNoConnection;
     }
     const sentAt = Date.now();
     const recordResult = history.send(n, sentAt);
@@ -123,8 +128,9 @@ export class NodeClient {
       isInDoubt = false;
       return isWritten;
     };
-    // A write returns false if the mark is missing, as on a replica that was promoted before it had all rows. Write the
-    // mark again, unless the client has stopped: then the cleanup has removed the mark on purpose.
+    // A write returns false if the server lacks the series' mark, the row that registers the series. That happens on a
+    // replica that was promoted before it had all rows. Write the mark again, unless the client has stopped, because
+    // then the cleanup has removed it on purpose.
     const markAndResend = async () => {
       if (this.#isRunning) await server.query((connection) => connection.mark(series));
       return this.#isRunning && send();
@@ -136,39 +142,40 @@ export class NodeClient {
       // A costly client waits about as long as its write took, so that its processes do not starve the servers on a
       // busy machine.
       const isCostly = this.#delayFactor !== 1;
-      if (!isCostly) return delaysMs.write;
+      if (!isCostly) return delaysMs.afterWrite;
       const tookMs = Date.now() - sentAt;
-      return Math.min(maxCostlyDelayMs, Math.max(delaysMs.write, tookMs));
+      return Math.min(maxCostlyDelayMs, Math.max(delaysMs.afterWrite, tookMs));
     } catch (error) {
       const { code, message } = toWireError(error);
       const isRefusedByServer = code === 'source/unreadable';
       recordResult(isInDoubt && !isRefusedByServer ? 'unknown' : 'refused', Date.now(), message);
-      return delaysMs.write;
+      return delaysMs.afterWrite;
     }
   }
 
   /**
-   * Reads all rows once, and records which writes of each client they contain. Returns the delay until the next read.
+   * Reads all rows once, and records which writes of each client they contain (`has`, which is null if the read fails).
+   * Returns the delay until the next read.
    */
-  async #read(reader: LocalServerConnection): Promise<number> {
-    const { series } = this.options;
+  async #read(readConnection: LocalServerConnection): Promise<number> {
+    const { series: seriesByNode } = this.options;
     let startedAt = Date.now();
     try {
-      await reader.connect();
+      await readConnection.connect();
       startedAt = Date.now();
-      const rows = await reader.query((connection) => connection.list());
-      // After the stop the rows are being removed, so this read would look stale.
+      const rows = await readConnection.query((connection) => connection.list());
+      // Once the client has stopped, the cleanup removes the rows, so this read would look stale.
       if (!this.#isRunning) return 0;
       const rangesByNode = Object.fromEntries(
-        [...series].map(([node, name]) => [node, toRanges(rows.get(name) ?? [])]),
+        [...seriesByNode].map(([node, series]) => [node, toRanges(rows.get(series) ?? [])]),
       );
       this.#reads.push({ ms: startedAt, took: Date.now() - startedAt, has: rangesByNode });
       const rowCount = [...rows.values()].reduce((sum, { size }) => sum + size, 0);
-      return delaysMs.read + delaysMs.perRow * rowCount;
+      return delaysMs.afterRead + delaysMs.perRowRead * rowCount;
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
       if (this.#isRunning) this.#reads.push({ ms: startedAt, took: Date.now() - startedAt, has: null });
-      return delaysMs.unconnected;
+      return delaysMs.afterNoConnection;
     }
   }
 }

@@ -12,9 +12,7 @@ import type { RoleAssignment } from '../../scripted/role-assignment.ts';
 import { hasExpectedWarning, describeExpectedWarning, describeWrongQuote } from '../../scripted/judge-warnings.ts';
 
 // The checks of a trouble against the six laws (docs/headline.md). They need no lab, so they judge a recording exactly
-// as they judge a live trouble.
-// A trouble names its nodes by role, and `cast` maps those roles to nodes. `says` is the warning that the trouble
-// expects, or null if the lab should stay healthy.
+// as they judge a live trouble. A trouble names its nodes by role, e.g. `leader`.
 
 /** Writes count as stopped if none was acknowledged for this long. */
 export const outageMs = 6000;
@@ -24,43 +22,56 @@ export function judgeTroubleView(
   view: LabView,
   recipe: RecipeUnderTest,
   trouble: Trouble,
-  cast: RoleAssignment,
+  roleAssignment: RoleAssignment,
 ): readonly CaseCheck[] {
-  const { expect = null, claims = [] } = trouble;
+  const { expect: expectedHeadline = null, claims = [] } = trouble;
   const headlineClaims =
-    expect === null
+    expectedHeadline === null
       ? []
-      : [{ text: describeExpectedHeadline(expect), holds: () => isHeadlineAsExpected(recipe, view, expect) }];
-  return [judgeWarnings(view, trouble, cast), ...judgeClaims(view, [...headlineClaims, ...claims], cast)];
+      : [
+          {
+            text: describeExpectedHeadline(expectedHeadline),
+            holds: () => isHeadlineAsExpected(recipe, view, expectedHeadline),
+          },
+        ];
+  return [
+    judgeWarnings(view, trouble, roleAssignment),
+    ...judgeClaims(view, [...headlineClaims, ...claims], roleAssignment),
+  ];
 }
 
 /** Returns a check for each claim that a trouble makes about the view. */
 export const judgeClaims = (
   view: LabView,
   claims: readonly TroubleClaim[],
-  cast: RoleAssignment,
+  roleAssignment: RoleAssignment,
 ): readonly CaseCheck[] =>
   claims.map((claim) =>
     buildCheck(
       'read the verdict',
       claim.text,
-      claim.holds(view, (role) => cast.nodes(role)) ? null : `"${getIdleHeadline(view).text}"`,
+      claim.holds(view, (role) => roleAssignment.nodes(role)) ? null : `"${getIdleHeadline(view).text}"`,
     ),
   );
 
 /**
- * Checks that the expected warning is shown, and quotes no misleading log line. With `mayHeal`, a green lab passes too.
+ * Checks that the expected warning is shown, and quotes no misleading log line. If the trouble expects no warning, the
+ * lab must be healthy. If the trouble may heal by itself, a green lab passes too.
  */
-function judgeWarnings(view: LabView, { says, mayHeal }: Trouble, cast: RoleAssignment): CaseCheck {
+function judgeWarnings(
+  view: LabView,
+  { says: expectedWarning, mayHeal }: Trouble,
+  roleAssignment: RoleAssignment,
+): CaseCheck {
   const { healthy, mark } = getIdleHeadline(view);
-  const what = 'law 4: read the warnings';
-  if (says === null || (mayHeal === true && healthy && mark === 'ok'))
-    return buildCheck(what, 'the lab is healthy', healthy ? null : 'it is not');
-  const affectedNodes = says.about === undefined ? [] : cast.nodes(says.about);
+  const checkTitle = 'law 4: read the warnings';
+  if (expectedWarning === null || (mayHeal === true && healthy && mark === 'ok'))
+    return buildCheck(checkTitle, 'the lab is healthy', healthy ? null : 'it is not');
+  const affectedNodes = expectedWarning.about === undefined ? [] : roleAssignment.nodes(expectedWarning.about);
   return buildCheck(
-    what,
-    describeExpectedWarning(says, affectedNodes),
-    hasExpectedWarning(view, says, affectedNodes) ? describeWrongQuote(view) : 'no warning says that',
+    checkTitle,
+    describeExpectedWarning(expectedWarning, affectedNodes),
+    hasExpectedWarning(view, expectedWarning, affectedNodes) ? describeWrongQuote(view) : 'no warning says that',
   );
 }
 
@@ -73,33 +84,38 @@ function judgeWarnings(view: LabView, { says, mayHeal }: Trouble, cast: RoleAssi
  */
 export function judgeWrites(
   view: LabView,
-  { history, since, now, lastFailure }: WriteWindow,
+  { history, since: watchedSince, now, lastFailure }: WriteWindow,
   timeoutFactor = 1,
 ): CaseCheck {
-  const writability = canWrite(view, []);
+  const writability = canWrite(view, /* lostNodes */ []);
   if (writability.can)
     return buildCheck(
       'law 2: write',
       'writes work',
-      areWritesWorking(history, since, now) ? null : 'they fail',
+      areWritesWorking(history, watchedSince, now) ? null : 'they fail',
       lastFailure,
     );
-  const what = 'law 3: write';
+  const checkTitle = 'law 3: write';
   if (writability.cause === 'split')
-    return buildCheck(what, 'split', history.listAcknowledged(since).length > 0 ? null : 'no write works', lastFailure);
+    return buildCheck(
+      checkTitle,
+      'split',
+      history.listAcknowledged(watchedSince).length > 0 ? null : 'no write works',
+      lastFailure,
+    );
   const windowStartAt = now - outageMs * timeoutFactor;
   const sentCount = history.writes.filter(({ sentAt }) => sentAt >= windowStartAt).length;
   // Use the time of the acknowledgement, because a slow write can be acknowledged long after it was sent.
-  const haveStopped = history.listAcknowledged().every(({ endedAt }) => endedAt < windowStartAt);
+  const haveWritesStopped = history.listAcknowledged().every(({ endedAt }) => endedAt < windowStartAt);
   const isPartialOutage = view.databases.some(({ outage }) => outage?.partly === true);
-  const haveSomeFailed = history.listAcknowledged(windowStartAt).length < sentCount;
-  const hasWatchedLongEnough = since <= windowStartAt;
+  const haveSomeWritesFailed = history.listAcknowledged(windowStartAt).length < sentCount;
+  const hasWatchedLongEnough = watchedSince <= windowStartAt;
   // In a partial outage, it is enough that some writes fail.
-  const doWritesFail = hasWatchedLongEnough && (isPartialOutage ? haveSomeFailed : haveStopped);
+  const doWritesFail = hasWatchedLongEnough && (isPartialOutage ? haveSomeWritesFailed : haveWritesStopped);
   const { mark, text } = getIdleHeadline(view);
-  if (mark === 'danger') return buildCheck(what, 'writes fail', doWritesFail ? null : 'they work');
-  // The headline promises no writes, but is not red. That fails the check, except if writes do fail and the cause is
-  // unknown (no server responds). Quorate cannot be certain of the outage then, so the check only warns.
+  if (mark === 'danger') return buildCheck(checkTitle, 'writes fail', doWritesFail ? null : 'they work');
+  // The headline does not promise that writes work, but is not red. That fails the check. It only warns if writes do
+  // fail and no server responds, because Quorate cannot be certain of the outage then.
   const result = doWritesFail && writability.cause === 'unknown' ? 'warning' : 'failed';
-  return { what, claimed: `"${text}"`, happened: doWritesFail ? 'writes fail' : 'writes work', result };
+  return { what: checkTitle, claimed: `"${text}"`, happened: doWritesFail ? 'writes fail' : 'writes work', result };
 }

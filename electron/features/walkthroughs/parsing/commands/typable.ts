@@ -5,7 +5,7 @@ import { scanShell } from './shell-text.ts';
 /**
  * The characters that word processors and web pages put into commands, each with its description and its replacement.
  */
-const typographic: readonly (readonly [RegExp, string, string])[] = [
+const typographicCharacters: readonly (readonly [pattern: RegExp, description: string, replacement: string])[] = [
   [/[“”„]/, 'a curly quote', '`"`'],
   [/(?<![\p{L}\d])[‘’‚]/u, 'a curly quote', "`'`"],
   [/(?<=^|\s)-?[‐‑–—−](?=\S)/m, 'a long dash', '`-` or `--`'],
@@ -14,30 +14,34 @@ const typographic: readonly (readonly [RegExp, string, string])[] = [
 ];
 
 /** Matches a placeholder such as `<name>` or `<user@host>`, but not redirections as in `sort <in>out`. */
-const placeholder = /(?<![<\w])<\w(?:[\w .@:/-]*\w)?(?<! \d)>(?![>&A-Za-z]|\/dev\/|\/tmp\/)/;
+const placeholderPattern = /(?<![<\w])<\w(?:[\w .@:/-]*\w)?(?<! \d)>(?![>&A-Za-z]|\/dev\/|\/tmp\/)/;
 
 /**
  * Finds everything in a command that a shell would interpret differently than a human reader: control characters,
- * typographic quotes, placeholders, stray prompts, and calls of `quorate` on a node. `line` is counted from 0.
+ * typographic characters, placeholders, stray prompts, and calls of `quorate` on a node. `line` is counted from 0.
  */
 export function findUntypableText(text: string): readonly { readonly line: number; readonly why: ProblemText }[] {
+  // Quoted text, here-documents and comments are blanked out in `maskedText`, because anything is allowed in them.
   const { maskedText } = scanShell(text);
   const problems: { line: number; why: ProblemText }[] = [];
-  const reportFirstMatch = (haystack: string, pattern: RegExp, why: (match: string) => ProblemText) => {
-    const match = pattern.exec(haystack);
+  const reportFirstMatch = (searchedText: string, pattern: RegExp, describeProblem: (match: string) => ProblemText) => {
+    const match = pattern.exec(searchedText);
     if (match !== null)
-      problems.push({ line: haystack.slice(0, match.index).split('\n').length - 1, why: why(match[0]) });
+      problems.push({
+        line: searchedText.slice(0, match.index).split('\n').length - 1,
+        why: describeProblem(match[0]),
+      });
   };
   reportFirstMatch(text, controlCharacter, (match) => [
     `This command contains the control character ${formatCodePoint(match)}, which can hide what it does.`,
     "Remove it. To print one, write it out, e.g. `printf '\\033'`.",
   ]);
-  for (const [pattern, description, replacement] of typographic)
+  for (const [pattern, description, replacement] of typographicCharacters)
     reportFirstMatch(maskedText, pattern, (match) => [
       `This command contains ${description} (${formatCodePoint(match.slice(-1))}).`,
       `Replace it with ${replacement}.`,
     ]);
-  reportFirstMatch(maskedText, placeholder, (match) => [
+  reportFirstMatch(maskedText, placeholderPattern, (match) => [
     `The shell reads \`${match}\` as a redirection, not as a placeholder.`,
     'Write a real value, or one that an earlier command saves with `save=NAME`.',
   ]);
@@ -52,4 +56,5 @@ export function findUntypableText(text: string): readonly { readonly line: numbe
   return problems;
 }
 
-const formatCodePoint = (letter: string) => `U+${letter.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')}`;
+const formatCodePoint = (character: string) =>
+  `U+${character.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')}`;
