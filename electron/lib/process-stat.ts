@@ -9,9 +9,8 @@ export interface ProcessStat {
   readonly group: number;
   /** The foreground process group of its terminal; -1 without a terminal. */
   readonly foregroundGroup: number;
-  /** The processor time used, in hundredths of a second. */
+  /** The processor time used, in ticks of a hundredth of a second. */
   readonly ticks: number;
-  /** The resident set size, in pages. */
   readonly pages: number;
 }
 

@@ -3,8 +3,7 @@ const firstLine = (text) => text.split('\n', 1)[0];
 
 /**
  * Merges the rerun of one failed test file into its suite's report. The second run's result counts. Failures that
- * occurred only in the first run are kept in `once`, as flaky. A report's `outside` lists the failures that belong to
- * no test file.
+ * occurred only in the first run are recorded as flaky.
  * @param {import('./report.mjs').Report} firstReport
  * @param {string} file the file that failed and ran again
  * @param {import('./report.mjs').Report} secondReport
@@ -13,26 +12,26 @@ const firstLine = (text) => text.split('\n', 1)[0];
 export function withSecondRun(firstReport, file, secondReport) {
   const firstResult = firstReport.files.find((result) => result.file === file);
   const secondResult = secondReport.files.find((result) => result.file === file);
-  // The second run failed outside its tests or ran none, so the first result stands.
-  if (
-    secondResult === undefined ||
-    secondReport.outside.length > 0 ||
-    secondResult.passed + secondResult.failed === 0
-  ) {
-    const secondRunError = secondReport.outside.map(({ text }) => text).join('\n') || 'It ran no test.';
-    const failures = firstResult.failures.map(({ name, text }) => ({
+  const { outside: failuresOutsideTests } = secondReport;
+  const ranNoTest = secondResult === undefined || secondResult.passed + secondResult.failed === 0;
+  // If the second run is unusable, the first result stands, with a note on each failure.
+  if (ranNoTest || failuresOutsideTests.length > 0) {
+    const secondRunError = failuresOutsideTests.map(({ text }) => text).join('\n') || 'It ran no test.';
+    const annotatedFailures = firstResult.failures.map(({ name, text }) => ({
       name,
       text: `${text}\n\nThe second run: ${secondRunError}`,
     }));
     return {
       ...firstReport,
-      files: firstReport.files.map((result) => (result === firstResult ? { ...result, failures } : result)),
+      files: firstReport.files.map((result) =>
+        result === firstResult ? { ...result, failures: annotatedFailures } : result,
+      ),
     };
   }
   const failures = secondResult.failures.map(({ name, text }) => {
-    const earlier = firstResult.failures.find((failure) => failure.name === name);
-    const failedDifferently = earlier !== undefined && firstLine(earlier.text) !== firstLine(text);
-    return { name, text: failedDifferently ? `${text}\n\nThe first time:\n${earlier.text}` : text };
+    const firstFailure = firstResult.failures.find((failure) => failure.name === name);
+    const failedDifferently = firstFailure !== undefined && firstLine(firstFailure.text) !== firstLine(text);
+    return { name, text: failedDifferently ? `${text}\n\nThe first time:\n${firstFailure.text}` : text };
   });
   const flakyFailures = firstResult.failures.filter(
     ({ name }) => !secondResult.failures.some((failure) => failure.name === name),

@@ -1,6 +1,6 @@
 import type { KnownLinks } from './known-links.ts';
 import { getClientTraffic, getPeerTraffic } from './mark-links.ts';
-import { isCutFrom, type DatabaseView } from '../model/database.ts';
+import { isCutFrom, type DatabaseView, type Replica } from '../model/database.ts';
 import type { LabView } from '../model/lab.ts';
 import type { Warning } from '../model/warning.ts';
 import type { LabLink } from '../model/link.ts';
@@ -12,19 +12,16 @@ import { formatList } from '../text/sentences.ts';
 
 type WarnedLab = Pick<LabView, 'name' | 'networks' | 'databases' | 'warnings'>;
 
-/** The description of one kind of link fault. `isTimed` is true if all faults of that kind expire by themselves. */
+/** The description of one group of link faults. */
 type LinkFaultText = Pick<Warning, 'code' | 'message'> & { readonly isTimed: boolean };
 
 /** A cache: a lab has many views with the same links, and a large partition takes milliseconds to describe. */
 const descriptionCache = new WeakMap<KnownLinks, readonly LinkFaultText[]>();
 
-const heal = { do: 'heal' } as const;
+const healRemedy = { do: 'heal' } as const;
 
-/**
- * The codes of *symptoms*: warnings that servers cause about each other when a link is faulty. A warning with `peers`
- * (the nodes at the other end of the link) is a symptom too.
- */
-const symptoms: readonly WarningCode[] = [
+/** The codes of warnings that one server reports about another when the link between them is faulty. */
+const symptomCodes: readonly WarningCode[] = [
   'database/disagreement',
   'replica/behind',
   'replica/not-in-sync',
@@ -32,19 +29,24 @@ const symptoms: readonly WarningCode[] = [
   'replica/unreachable',
 ];
 
-/** Whether a link fault can be the cause of a warning. */
-export const isLinkSymptom = ({ code, peers }: Warning): boolean => symptoms.includes(code) || peers !== undefined;
+/**
+ * Whether a link fault can be the cause of a warning. That includes every warning that has `peers`, the nodes at the
+ * other end of a link.
+ */
+export const isLinkSymptom = ({ code, peers }: Warning): boolean => symptomCodes.includes(code) || peers !== undefined;
 
 /**
- * Rewrites the warnings of a lab whose links have faults. Warnings about the faults come first. A warning that only
- * describes the effect of a cut is dropped. A warning that a fault may have caused is changed to advise healing the
- * links.
+ * Rewrites the warnings of a lab whose links have faults:
+ * - Warnings about the faults come first.
+ * - A warning that a cut explains is dropped.
+ * - A warning that a fault may have caused is changed to advise healing the links.
+ * - Lost quorum and split brain get their own advice if the database's links are cut.
  * @param lab its databases must have been marked by `markLinks`
  */
 export function withLinkWarnings(lab: WarnedLab, links: KnownLinks): readonly Warning[] {
   if (links.all.length === 0) return lab.warnings;
-  const faults = descriptionCache.get(links) ?? describeFaults(lab, links.all);
-  descriptionCache.set(links, faults);
+  const faultTexts = descriptionCache.get(links) ?? describeFaults(lab, links.all);
+  descriptionCache.set(links, faultTexts);
   const cutDatabases = lab.databases.filter(({ replicas }) => replicas.some(({ cutFrom }) => cutFrom !== undefined));
   const explainedWarnings = lab.warnings.filter(
     (warning) => isLinkSymptom(warning) && isExplainedByCut(warning, lab.databases, links),
@@ -64,7 +66,7 @@ export function withLinkWarnings(lab: WarnedLab, links: KnownLinks): readonly Wa
     return mayBeCausedByLinks ? [blameLinks(lab, warning)] : [warning];
   });
   return [
-    ...faults.map(({ isTimed, ...fault }, index) => ({
+    ...faultTexts.map(({ isTimed, ...fault }, index) => ({
       ...fault,
       ...healAdvice(lab, isTimed),
       ...(index === 0 && quote && { quote }),
@@ -74,28 +76,30 @@ export function withLinkWarnings(lab: WarnedLab, links: KnownLinks): readonly Wa
   ];
 }
 
-/** Describes the link faults, grouped by port, and into cuts and other faults. */
+/** Describes the link faults in groups: for each port, one group of cuts and one of all other faults. */
 function describeFaults(lab: WarnedLab, faultyLinks: readonly LabLink[]): readonly LinkFaultText[] {
-  const linksByKind = new Map<string, LabLink[]>();
+  const linksByGroup = new Map<string, LabLink[]>();
   for (const link of faultyLinks.toSorted((a, b) => b.loss - a.loss)) {
-    const key = `${link.loss === 100} ${link.port}`;
-    const sameKind = linksByKind.get(key);
-    if (sameKind === undefined) linksByKind.set(key, [link]);
-    else sameKind.push(link);
+    const isCut = link.loss === 100;
+    const key = `${isCut} ${link.port}`;
+    const group = linksByGroup.get(key);
+    if (group === undefined) linksByGroup.set(key, [link]);
+    else group.push(link);
   }
-  return [...linksByKind.values()].map((links) => {
+  return [...linksByGroup.values()].map((links) => {
     // The first link stands for its group, which is never empty.
     const [{ loss, port } = { loss: 0, port: undefined }] = links;
     const networkTitles = lab.networks
       .filter(({ role }) => links.some(({ network }) => network === role))
       .map(({ title }) => title);
-    const where = [
+    const locationPhrases = [
       ...(port === undefined ? [] : [` on port ${port}`]),
       ...(networkTitles.length === lab.networks.length ? [] : [` in the ${formatList(networkTitles)} network`]),
     ];
+    const areCuts = loss === 100;
     return {
-      code: loss === 100 ? 'link/cut' : 'link/slow',
-      message: `${loss === 100 ? describeCuts(links) : describeSlowLinks(links)}${where.join('')}.`,
+      code: areCuts ? 'link/cut' : 'link/slow',
+      message: `${areCuts ? describeCuts(links) : describeSlowLinks(links)}${locationPhrases.join('')}.`,
       isTimed: links.every(({ until }) => until !== undefined),
     };
   });
@@ -105,11 +109,13 @@ function describeFaults(lab: WarnedLab, faultyLinks: readonly LabLink[]): readon
  * Advises healing the links. During a split brain under a failover manager, healing loses writes, so the advice then
  * has no remedy that the app could offer as a button.
  */
-function healAdvice({ name, databases }: WarnedLab, isTimed: boolean): Advice {
-  const manager = databases.find((one) => one.promotedBy !== undefined && getTally(one).state === 'split')?.promotedBy;
-  if (manager !== undefined)
-    return { fix: `After ${quoteRemedy(name, heal)}, ${manager} chooses which side loses its writes.` };
-  return advise(name, isTimed ? 'This ends by itself. To end it now' : 'To end this fault', heal);
+function healAdvice({ name, databases }: WarnedLab, endsByItself: boolean): Advice {
+  const failoverManager = databases.find(
+    (one) => one.promotedBy !== undefined && getTally(one).state === 'split',
+  )?.promotedBy;
+  if (failoverManager !== undefined)
+    return { fix: `After ${quoteRemedy(name, healRemedy)}, ${failoverManager} chooses which side loses its writes.` };
+  return advise(name, endsByItself ? 'This ends by itself. To end it now' : 'To end this fault', healRemedy);
 }
 
 /**
@@ -129,15 +135,15 @@ function buildNoQuorumWarning({ name }: WarnedLab, database: DatabaseView): read
     {
       code: 'database/no-quorum',
       message,
-      ...advise(name, 'The cut links are the cause', heal),
+      ...advise(name, 'The cut links are the cause', healRemedy),
       database: database.id,
     },
   ];
 }
 
 /**
- * Changes the advice for a split brain across a cut to heal the links first: one side can only follow the other once it
- * reaches it.
+ * For a split brain across a cut, advises healing the links first: one side can only follow the other once it reaches
+ * it. The advice is unchanged if a failover manager resolves the split.
  */
 function adviseHealingFirst({ name, databases }: WarnedLab, warning: Warning): Warning {
   const database = databases.find(({ id }) => id === warning.database);
@@ -148,43 +154,41 @@ function adviseHealingFirst({ name, databases }: WarnedLab, warning: Warning): W
   if (areLeadersCut !== true || database?.promotedBy !== undefined) return warning;
   return {
     ...warning,
-    fix: `First the sides must reach each other: ${quoteRemedy(name, heal)}. ${warning.fix ?? ''}`,
-    remedies: [heal],
+    fix: `First the sides must reach each other: ${quoteRemedy(name, healRemedy)}. ${warning.fix ?? ''}`,
+    remedies: [healRemedy],
   };
 }
 
-/**
- * Whether a cut explains a warning, because the cut separates the warning's node from the relevant peers. These are:
- * - the warning's `peers`, if it names any;
- * - without `peers`, the leader or replication source in the warning's database;
- * - with empty `peers`, the leader or source in any database, whether the node connects as a peer or as a client.
- * A warning without a node is explained by any cut in its database.
- */
+/** Whether a cut explains a warning, because it separates the warning's node from a server that the node depends on. */
 function isExplainedByCut(
-  { node, database: id, peers }: Warning,
+  { node, database: databaseId, peers }: Warning,
   databases: readonly DatabaseView[],
   links: KnownLinks,
 ): boolean {
-  // Whether the warning can be about this database.
-  const isConcerned = (one: DatabaseView) => peers?.length === 0 || id === undefined || one.id === id;
+  const namedPeers = peers ?? [];
+  // An empty `peers` list, unlike a missing one, says that the node needs the leader or source of every database.
+  const dependsOnAllDatabases = peers?.length === 0;
+  const isConcerned = (one: DatabaseView) => dependsOnAllDatabases || databaseId === undefined || one.id === databaseId;
   return databases.some((database) => {
     const { replicas, traits } = database;
     const replica = replicas.find((one) => one.node === node);
-    // A failover manager such as Pacemaker stops everything on a node that has left its group, whichever link is
-    // missing.
+    // A failover manager such as Pacemaker stops everything on a node that misses any link, so this explains every
+    // warning about that node.
     if (traits.needsAllLinks === true && replica?.cutFrom !== undefined) return true;
     if (!isConcerned(database)) return false;
-    // A replica has `cutFrom` if a cut separates it from a peer, and `reachedBy` if a cut keeps some clients away.
+    // A warning without a node is explained by any cut: between two replicas (`cutFrom`), or between a replica and its
+    // clients (`reachedBy`).
     if (node === undefined) return replicas.some(({ cutFrom, reachedBy }) => (cutFrom ?? reachedBy) !== undefined);
-    const isRelevantPeer = ({ node: other, leads }: (typeof replicas)[number]) =>
-      peers !== undefined && peers.length > 0 ? peers.includes(other) : leads === true || other === replica?.sync?.node;
-    const isCutOnAnyPort = (other: (typeof replicas)[number]) =>
+    const isLeaderOrSource = (other: Replica) => other.leads === true || other.node === replica?.sync?.node;
+    const isRelevantPeer = (other: Replica) =>
+      namedPeers.length > 0 ? namedPeers.includes(other.node) : isLeaderOrSource(other);
+    const isCutOnAnyPort = (other: Replica) =>
       [getPeerTraffic(database, other), getClientTraffic(database, links)].some((traffic) =>
         links.isCut(node, other.node, traffic),
       );
     return replicas
       .filter(isRelevantPeer)
-      .some((other) => isCutFrom(replica, other.node) || (peers?.length === 0 && isCutOnAnyPort(other)));
+      .some((other) => isCutFrom(replica, other.node) || (dependsOnAllDatabases && isCutOnAnyPort(other)));
   });
 }
 
@@ -195,5 +199,5 @@ const hasFaultyLink = ({ node }: Warning, { all }: KnownLinks): boolean =>
 /** Replaces a warning's advice with healing the links, which should come before any other repair. */
 const blameLinks = ({ name }: WarnedLab, warning: Warning): Warning => ({
   ...warning,
-  ...advise(name, 'The faults of the links may be the cause. End them first', heal),
+  ...advise(name, 'The faults of the links may be the cause. End them first', healRemedy),
 });

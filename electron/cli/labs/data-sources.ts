@@ -6,8 +6,8 @@ import type { DataEntry, DataSource } from '../../../shared/rpc/transfer-data.ts
 import { createCannotReadError } from '../../lib/files/read-text-file.ts';
 
 /**
- * The size of the chunks in which a file is read. As Base64, a chunk of this size is still a small object for V8, whose
- * memory is reused quickly.
+ * The size of the chunks in which a file is read. In Base64, a chunk stays below V8's threshold for large objects, so
+ * its memory is reclaimed quickly.
  */
 const chunkBytes = 90 * 1024;
 
@@ -18,20 +18,20 @@ const chunkBytes = 90 * 1024;
  */
 export async function listDataSource(root: string, signal: AbortSignal): Promise<DataSource> {
   const entries: DataEntry[] = [];
-  // `relative` is the path below the root, and is empty for the root itself.
-  const addEntries = async (path: string, relative: string): Promise<void> => {
+  // `relativePath` is the path below the root, and is empty for the root itself.
+  const addEntries = async (path: string, relativePath: string): Promise<void> => {
     // Only the root may be a pipe or a device. Inside a folder, such entries are skipped.
-    const isRoot = relative === '';
+    const isRoot = relativePath === '';
     try {
       signal.throwIfAborted();
       const stats = await stat(path);
       await access(path, constants.R_OK);
       if (stats.isDirectory()) {
-        entries.push({ path: relative, bytes: 0, read: null });
+        entries.push({ path: relativePath, bytes: 0, read: null }); // A folder has no content to read.
         const names = (await readdir(path)).filter((name) => name !== '.git');
-        for (const name of names.toSorted()) await addEntries(join(path, name), `${relative}/${name}`);
+        for (const name of names.toSorted()) await addEntries(join(path, name), `${relativePath}/${name}`);
       } else if (stats.isFile() || isRoot)
-        entries.push({ path: relative, bytes: stats.size, read: () => readBase64Chunks(path, signal) });
+        entries.push({ path: relativePath, bytes: stats.size, read: () => readBase64Chunks(path, signal) });
     } catch (error) {
       throw toReadError(path, error, signal);
     }

@@ -21,7 +21,8 @@ interface Forward extends PortMapping {
  * Runs `quorate forward`: makes ports of one node, of the leader or of all nodes reachable on 127.0.0.1 until Ctrl-C.
  * The steps are:
  * 1. Resolve the node argument, and assign a local port to each port of each node.
- * 2. Open a pipe to each node. For the leader, a route per port picks the pipe of the current leader instead.
+ * 2. Open a *pipe* to each node: a tunnel that carries all its forwarded connections. When following the leader, each
+ *    port gets a `LeaderRoute` instead, which uses the pipe of the current leader.
  * 3. Listen on the local ports, and print their addresses.
  * 4. Watch the lab, so that the pipe of a restarted node is opened again.
  * @param portArgs each `PORT[:LOCAL]`
@@ -37,13 +38,14 @@ export async function runForwardCommand(
   const ports = [...new Set(requestedPorts.map(({ port }) => port))];
   await requireEngine(cli);
   const followsLeader = await isLeaderRole(cli, lab, nodeArg);
-  // The leader's role and `all` stay as typed. Any other argument is resolved to one node now.
-  const [target = nodeArg] =
-    followsLeader || nodeArg === allNodesArgument ? [] : await resolveNodeArguments(cli, lab, [nodeArg], ports[0]);
+  const namesOneNode = !followsLeader && nodeArg !== allNodesArgument;
+  const resolvedNodes = namesOneNode ? await resolveNodeArguments(cli, lab, [nodeArg], ports[0]) : [];
+  // A node's name, or else the leader's role or `all` as typed.
+  const target = resolvedNodes[0] ?? nodeArg;
+  const forwardsAllNodes = target === allNodesArgument;
   const nodes = followsLeader ? [nodeArg] : await listTargetNodes(cli, lab, target);
-  const mappings = mapPorts(nodes, requestedPorts, target === allNodesArgument);
+  const mappings = mapPorts(nodes, requestedPorts, forwardsAllNodes);
   const onRefused = withoutRepeats((message) => printNote(cli, message));
-  // A pipe is the tunnel that carries all forwarded connections to one node.
   const pipes = new NodePipes(cli.engine, lab, ports).on('refused', onRefused);
   const leaderRoutesByPort = new Map<number, LeaderRoute>();
   const forwards = mappings.map(({ node, port, local }): Forward => {
@@ -59,9 +61,9 @@ export async function runForwardCommand(
       for (const port of ports)
         leaderRoutesByPort.set(port, await followLeader(cli, { lab, word: nodeArg, port }, pipes, onRefused));
     else await Promise.all(nodes.map((node) => pipes.open(node)));
-    // A single node must be reachable at the start. An obstacle is a sentence that says why a node is unreachable.
-    const obstacle = followsLeader || target === allNodesArgument ? null : pipes.findObstacle(target);
-    if (obstacle !== null) throw new LabError('node/not-running', obstacle);
+    // A single node must be reachable at the start.
+    const unreachableReason = followsLeader || forwardsAllNodes ? null : pipes.findObstacle(target);
+    if (unreachableReason !== null) throw new LabError('node/not-running', unreachableReason);
     for (const { listener, port } of forwards) await listener.open(port);
     if (!followsLeader) {
       // Stop listening while a node is unreachable. A client with several addresses only tries the next one if the
@@ -116,14 +118,14 @@ function printAddresses(cli: CliContext, lab: string, target: string, activeForw
   printNote(cli, 'These addresses lead to the ports of the nodes, until Ctrl-C.');
 }
 
-/** Wraps `say`, so that it drops a message that it has already printed within `repeatSuppressionMs`. */
-function withoutRepeats(say: (message: string) => void): (message: string) => void {
+/** Wraps `print`, so that it drops a message that it has already printed within `repeatSuppressionMs`. */
+function withoutRepeats(print: (message: string) => void): (message: string) => void {
   const recentMessages = new Set<string>();
   return (message) => {
     if (recentMessages.has(message)) return;
     recentMessages.add(message);
     setTimeout(() => recentMessages.delete(message), repeatSuppressionMs).unref();
-    say(message);
+    print(message);
   };
 }
 

@@ -18,7 +18,9 @@ import type { ApprovalOptions } from '../recipes/approve.ts';
 
 /** The options of `quorate walkthrough run`. */
 export interface WalkthroughRunOptions extends ApprovalOptions {
+  /** The name of the new lab. */
   readonly name?: string;
+  /** Leaves the lab in place afterwards. */
   readonly keep?: true;
 }
 
@@ -28,23 +30,23 @@ export interface WalkthroughRunOptions extends ApprovalOptions {
  */
 export async function runWalkthroughFile(
   cli: CliContext,
-  name: string,
+  nameOrPath: string,
   options: WalkthroughRunOptions,
 ): Promise<number> {
-  const path = await resolveWalkthroughPath(name);
-  const file = basename(path);
+  const path = await resolveWalkthroughPath(nameOrPath);
+  const fileName = basename(path);
   const recipes = withBaseDirectory(cli.recipes, resolve(dirname(path)));
   const { walkthrough, problems, warnings } = readWalkthrough(await readWalkthroughText(path), recipes);
   if (walkthrough === null) {
     printResult(cli, 'walkthrough-mistakes', { file: path, problems, warnings }, () =>
-      formatWalkthroughProblems(file, problems, warnings),
+      formatWalkthroughProblems(fileName, problems, warnings),
     );
     return 2;
   }
-  for (const line of formatWalkthroughProblems(file, [], warnings)) printNote(cli, line);
-  for (const line of listAuthorHints(walkthrough)) printNote(cli, `${file}: ${line}`);
+  for (const line of formatWalkthroughProblems(fileName, [], warnings)) printNote(cli, line);
+  for (const line of listAuthorHints(walkthrough)) printNote(cli, `${fileName}: ${line}`);
   const labs = listRequestedLabs(walkthrough, (needs) => findNeededRecipe(recipes, needs));
-  if (isUserWalkthroughPath(name))
+  if (isUserWalkthroughPath(nameOrPath))
     await requireWalkthroughConsent(
       cli,
       { labs, commands: listRunnableCommands(walkthrough) },
@@ -53,7 +55,7 @@ export async function runWalkthroughFile(
     );
   await requireEngine(cli);
   await approveRecipes(cli, labs, options);
-  const steps = await runWalkthrough(walkthrough, {
+  const stepReports = await runWalkthrough(walkthrough, {
     client: cli.client,
     engine: cli.engine,
     signal: cli.signal,
@@ -61,17 +63,19 @@ export async function runWalkthroughFile(
     ...(options.name === undefined ? {} : { lab: options.name }),
     onProgress: (line) => printNote(cli, `  ${line}`),
     onStep: (report) => {
-      if (!cli.json) cli.write(`${formatStepReport(file, report).join('\n')}\n`);
+      if (!cli.json) cli.write(`${formatStepReport(fileName, report).join('\n')}\n`);
     },
   });
-  if (cli.json) printResult(cli, 'walkthrough-run', { file: path, steps }, () => []);
-  return steps.some(({ faults }) => faults.length > 0) ? 1 : 0;
+  if (cli.json) printResult(cli, 'walkthrough-run', { file: path, steps: stepReports }, () => []);
+  const hasFailedStep = stepReports.some(({ faults: failures }) => failures.length > 0);
+  return hasFailedStep ? 1 : 0;
 }
 
-function formatStepReport(file: string, { step, commands, checks, seconds, faults }: StepReport): readonly string[] {
-  const mark = faults.length === 0 ? '✓' : '✗';
+function formatStepReport(fileName: string, report: StepReport): readonly string[] {
+  const { step, commands: commandCount, checks: checkCount, seconds, faults: failures } = report;
+  const mark = failures.length === 0 ? '✓' : '✗';
   return [
-    `${mark} ${step}: ${commands} ${plural(commands, 'command', 'commands')}, ${checks} ${plural(checks, 'check', 'checks')}, ${seconds.toFixed(1)} s`,
-    ...faults.map(({ line, message }) => `${file}:${line}: ${message}`),
+    `${mark} ${step}: ${commandCount} ${plural(commandCount, 'command', 'commands')}, ${checkCount} ${plural(checkCount, 'check', 'checks')}, ${seconds.toFixed(1)} s`,
+    ...failures.map(({ line, message }) => `${fileName}:${line}: ${message}`),
   ];
 }

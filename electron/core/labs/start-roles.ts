@@ -2,10 +2,10 @@ import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
 import type { FoundNode } from '../../engines/found-resources.ts';
 
 /** Reads the ids of the databases in which a node would start as the primary. Null if its files cannot be read. */
-export type ReadRoles = (id: string) => Promise<readonly string[] | null>;
+export type ReadRoles = (nodeId: string) => Promise<readonly string[] | null>;
 
-interface Reading {
-  /** The node's id, state and start time when its files were read. */
+interface RoleReading {
+  /** Identifies the node's container and state at the time of the read. */
   readonly nodeKey: string;
   /**
    * The ids of the databases in which the node would start as the primary. Null if its files cannot be read, and
@@ -21,46 +21,46 @@ const isDown = ({ kind }: Replica) => kind === 'gone' || kind === 'stopped' || k
  * role of a server that they saw running.
  */
 export class StartRoles {
-  readonly #readings = new Map<string, Reading>();
+  readonly #readingByNode = new Map<string, RoleReading>();
 
   constructor(
-    private readonly read: ReadRoles,
+    private readonly readRoles: ReadRoles,
     private readonly onChange: () => void,
   ) {}
 
   /** False while files are being read. */
   get settled(): boolean {
-    return [...this.#readings.values()].every(({ primaryOf }) => primaryOf !== undefined);
+    return [...this.#readingByNode.values()].every(({ primaryOf }) => primaryOf !== undefined);
   }
 
   /**
-   * Returns the databases with `Replica.startsLeading` filled in. Begins to read the nodes that have gone down since
-   * the last call.
+   * Returns the databases with `startsLeading` set on each replica that is down, if its role is known. Also starts to
+   * read the files of the nodes that have gone down since the last call.
    */
   mark(databases: readonly DatabaseView[], nodes: readonly FoundNode[]): readonly DatabaseView[] {
     const downNames = databases.flatMap(({ replicas }) => replicas.filter(isDown).map(({ node }) => node));
     const downNodes = nodes.filter(({ node, state }) => downNames.includes(node) && state !== 'created');
-    for (const name of this.#readings.keys())
-      if (!downNodes.some(({ node }) => node === name)) this.#readings.delete(name);
+    for (const name of this.#readingByNode.keys())
+      if (!downNodes.some(({ node }) => node === name)) this.#readingByNode.delete(name);
     for (const node of downNodes) this.#startReading(node);
     if (downNodes.length === 0) return databases;
     return databases.map((database) => ({
       ...database,
       replicas: database.replicas.map((replica) => {
-        const primaryOf = isDown(replica) ? this.#readings.get(replica.node)?.primaryOf : null;
-        return primaryOf == null ? replica : { ...replica, startsLeading: primaryOf.includes(database.id) };
+        const databaseIds = isDown(replica) ? this.#readingByNode.get(replica.node)?.primaryOf : null;
+        return databaseIds == null ? replica : { ...replica, startsLeading: databaseIds.includes(database.id) };
       }),
     }));
   }
 
   /** Starts reading a node's files, unless they were already read in the node's present state. */
   #startReading({ id, node, state, since }: FoundNode): void {
-    const nodeKey = `${id} ${state} ${since}`;
-    if (this.#readings.get(node)?.nodeKey === nodeKey) return;
-    const reading: Reading = { nodeKey };
-    this.#readings.set(node, reading);
-    void this.read(id).then((primaryOf) => {
-      reading.primaryOf = primaryOf;
+    const nodeStateKey = `${id} ${state} ${since}`;
+    if (this.#readingByNode.get(node)?.nodeKey === nodeStateKey) return;
+    const reading: RoleReading = { nodeKey: nodeStateKey };
+    this.#readingByNode.set(node, reading);
+    void this.readRoles(id).then((databaseIds) => {
+      reading.primaryOf = databaseIds;
       this.onChange();
     });
   }

@@ -18,14 +18,15 @@ export interface Observations {
   /** Absent if the product has no list of members. */
   readonly members?: readonly MemberView[];
   readonly tunnels?: readonly TunnelView[];
-  /** Absent or null if the product has no logical network of its own. */
+  /** A summary of the logical network. Absent or null if the product has no logical network of its own. */
   readonly logical?: LogicalView | null;
   /** The complete logical network. It is the same object until it changes. */
   readonly network?: LogicalNetwork | undefined;
   /** What the cluster stores or runs. Absent or null while that is unknown, and if it is not observed. */
   readonly entities?: EntitiesView | null;
-  /** By node: its services as the product lists them, and whether it responds. */
+  /** By node: its services as the product lists them. */
   readonly services: ReadonlyMap<string, readonly string[]>;
+  /** By node: whether it responds. */
   readonly answers: ReadonlyMap<string, Observed>;
   /** By node and program: the version that it reports, if it does. */
   readonly versions?: ReadonlyMap<string, Readonly<Record<string, string | null | undefined>>>;
@@ -33,17 +34,17 @@ export interface Observations {
   readonly disks?: ReadonlyMap<string, DiskFaults>;
   /** Nodes that belong to the cluster although they have no database server, e.g. a chassis. */
   readonly clients?: readonly string[];
-  /** Members that no list of voters has, e.g. a learner. */
+  /** Members that are in no list of voters, e.g. a learner. */
   readonly otherMembers?: readonly string[];
   /**
-   * Unresponsive nodes that may be members, while the product's list cannot be read. They get a member's warnings and
-   * repairs.
+   * Unresponsive nodes that may be members, while the product's list of members cannot be read. They get the same
+   * warnings and remedies as members.
    */
   readonly possibleMembers?: readonly string[];
   /** Members that are not completely set up; absent if this is not observed. */
   readonly unfinished?: ReadonlySet<string>;
   readonly warnings: readonly Warning[];
-  /** See `LabView.config`. */
+  /** The current settings of the whole cluster, under the product's names, e.g. `cluster.max_voters`. */
   readonly config?: Readonly<Record<string, string>>;
 }
 
@@ -53,21 +54,24 @@ export interface ObserveContext {
   /** Called immediately after every change. */
   readonly onChange: () => void;
   readonly now: () => Millis;
-  /** Returns the current link faults. `Observer.nodes` is called after each change. Missing if there are never any. */
+  /**
+   * Returns the current link faults. When they change, `Observer.updateNodes` is called. Missing if the lab never has
+   * any.
+   */
   readonly links?: () => KnownLinks;
 }
 
 /** Observes one lab: keeps connections to its servers open, or polls them, and reports what they say. */
 export interface Observer {
-  /** Opens and closes sources for the current nodes. Called first, and after each event of the engine. */
+  /**
+   * Opens and closes sources to match the current nodes. Called before the other methods, and after each event of the
+   * engine.
+   */
   nodes(nodes: readonly FoundNode[]): void;
   current(): Observations;
   /** True once every source of the running nodes has responded, or is known not to exist or not to respond. */
   settled(): boolean;
-  /**
-   * True while a problem has not persisted long enough for a warning, or is still being measured: then the warning may
-   * follow soon.
-   */
+  /** True if a warning may follow soon, because a problem has not persisted long enough or is still being measured. */
   awaitsWarnings?(): boolean;
   close(): void;
 }

@@ -10,7 +10,11 @@ import type * as Json from '../../../shared/public/index.ts';
 import { adviceKeys } from './advice.ts';
 import type { JsonKeys } from './keys.ts';
 
-/** The public JSON keys that give the source and the age of an observed value. */
+/**
+ * The public JSON keys that give the source and the age of an observed value.
+ * Like each table in this file, it lists the fields of a model that `--json` publishes, with their types. A `flag` is
+ * either true or absent.
+ */
 export const observedKeys: JsonKeys<Observed, Json.Observed> = {
   source: 'text',
   observedAt: 'number',
@@ -92,10 +96,7 @@ export const databaseInfoKeys: JsonKeys<DatabaseInfo, Json.DatabaseInfo> = {
   ports: { peers: 'number', clients: 'number', clientNetwork: 'text' },
 };
 
-/**
- * The public JSON keys of an observed database with its replicas. These tables define what `--json` publishes of the
- * internal model; see `keys.ts`.
- */
+/** The public JSON keys of an observed database with its replicas. */
 export const databaseKeys: JsonKeys<DatabaseView, Json.Database> = {
   ...databaseInfoKeys,
   electionTimer: 'number',

@@ -14,8 +14,8 @@ export interface KnownPort {
   /** Makes a reader for one direction of a TCP connection. */
   readonly createMessageReader?: () => MessageReader;
   /**
-   * For a tunnel: describes the header of a datagram, and returns the Ethernet frame in it. Returns null if it contains
-   * no frame.
+   * For a tunnel: returns the Ethernet frame in a datagram, with a description of the tunnel's header. Returns null if
+   * there is no frame.
    */
   readonly unwrap?: (payload: Buffer) => { readonly text: string; readonly frame: Buffer } | null;
 }

@@ -7,23 +7,24 @@ import type { LabView } from '../../../shared/model/lab.ts';
  */
 export interface DrillWorkloads {
   /**
-   * Extra drill targets by role, e.g. `gateway`. Each function refuses a drill that could measure nothing.
+   * The additional roles that a drill can target, e.g. `gateway`, each with a function that throws if such a drill
+   * could measure nothing.
    * @throws LabError 'input/invalid'
    */
   readonly targetValidators: Readonly<Record<string, (view: LabView, fault: DrillFault) => void>>;
   /**
    * Returns the endpoints to ping during a drill, or null if there are none.
-   * @param writer the node that the test client runs on
+   * @param writerNode the node that the test client runs on
    */
-  choosePingEndpoints(view: LabView, broken: string, writer: string): PingEndpoints | null;
+  choosePingEndpoints(view: LabView, brokenNode: string, writerNode: string): PingEndpoints | null;
   /**
    * Lists the resources that must fail over from a broken node before traffic flows again.
-   * @param view from before the fault
+   * @param view the lab before the fault
    */
-  listFailovers(view: LabView, broken: string): readonly FailoverResource[];
+  listFailovers(view: LabView, brokenNode: string): readonly FailoverResource[];
 }
 
-/** Two ports on two surviving nodes. `from.port` is also a network interface of its node. */
+/** Two logical ports on two surviving nodes. The pings are sent from the network interface named `from.port`. */
 export interface PingEndpoints {
   readonly from: { readonly port: string; readonly node: string };
   readonly to: { readonly port: string; readonly address: string };
@@ -31,7 +32,7 @@ export interface PingEndpoints {
 
 /** A resource, such as a gateway, that another node takes over after a fault. */
 export interface FailoverResource {
-  /** E.g. `gateway`. Also the id of the drill's event. */
+  /** E.g. `gateway`. The drill's event for this failover uses it as its id. */
   readonly kind: string;
   readonly name: string;
   /** Returns the node that has the resource: null while none has it, undefined if the resource no longer exists. */

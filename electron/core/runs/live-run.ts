@@ -18,11 +18,9 @@ import type { ConductedRun, RunPlan } from './run-plan.ts';
 import { addFailureCause } from './failure-cause.ts';
 import type { Warning } from '../../../shared/model/warning.ts';
 
-/**
- * The services that one `LiveRun` needs: those for executing steps, and `record`, which adds an event to the lab's
- * flight recorder.
- */
+/** The services that one `LiveRun` needs. */
 export interface LiveRunDependencies extends PlannedStepsDependencies {
+  /** Adds an event to the lab's flight recorder. */
   readonly record: (lab: string, event: Omit<LabEvent, 'timestamp'>) => void;
   /** Returns the current warnings of a lab, which may explain why a step failed. */
   readonly warningsOf?: ((lab: string) => Promise<readonly Warning[]>) | undefined;
@@ -50,11 +48,11 @@ export class LiveRun {
   #steps: PlannedSteps;
   #state: RunState = 'running';
   #endedAt: number | null = null;
-  #closedTerminals = 0;
+  #closedTerminalCount = 0;
   #error: LabError | null = null;
   #receipt: RemovalReceipt | null = null;
-  #abort = new AbortController();
-  #untilSettled = deferred();
+  #abortController = new AbortController();
+  #whenSettled = deferred();
   #view: RunView | null = null;
   #isNotifyScheduled = false;
   readonly #listeners = new Set<(view: RunView) => void>();
@@ -112,7 +110,7 @@ export class LiveRun {
 
   /** Resolves with the view once the run is neither running nor being undone. */
   async waitUntilSettled(): Promise<RunView> {
-    while (this.isBusy) await this.#untilSettled.promise;
+    while (this.isBusy) await this.#whenSettled.promise;
     return this.view();
   }
 
@@ -121,9 +119,9 @@ export class LiveRun {
     this.#recordEvent('start');
     if (this.plan.conductedRun !== undefined) return this.#conduct(this.plan.conductedRun);
     // Terminals die with their nodes, so close and count them before the nodes are removed.
-    if (this.kind === 'destroy') this.#closedTerminals += this.plan.closeTerminals();
+    if (this.kind === 'destroy') this.#closedTerminalCount += this.plan.closeTerminals();
     try {
-      await this.#steps.run(this.#abort.signal);
+      await this.#steps.run(this.#abortController.signal);
       // A plan can continue with a second plan (`planNext`). The steps of the first can then no longer be undone.
       while (this.plan.planNext !== undefined) {
         for (const step of this.record.steps) step.isFinal = true;
@@ -131,10 +129,10 @@ export class LiveRun {
         this.record.replan(this.plan.steps);
         this.#steps = this.#createPlannedSteps(this.plan);
         if (this.plan.conductedRun !== undefined) return await this.#conduct(this.plan.conductedRun);
-        await this.#steps.run(this.#abort.signal);
+        await this.#steps.run(this.#abortController.signal);
       }
-      // Check that the engine has really removed all objects of a destroy. If not, `#takeReceipt` sets `#error`.
-      if (this.plan.objectsToRemove !== undefined) await this.#takeReceipt(this.plan.objectsToRemove, this.startedAt);
+      // Check that the engine has really removed all objects of a destroy. If not, `#checkRemoval` sets `#error`.
+      if (this.plan.objectsToRemove !== undefined) await this.#checkRemoval(this.plan.objectsToRemove, this.startedAt);
       if (this.kind === 'remove-node') this.plan.closeTerminals();
       if (this.#error === null) await this.plan.onDone?.();
       this.#end(this.#error === null ? 'done' : 'failed');
@@ -155,7 +153,7 @@ export class LiveRun {
 
   /** Plans the remaining steps again and executes them. Never throws: the outcome is reported in `state`. */
   async retry(): Promise<void> {
-    this.#abort = new AbortController();
+    this.#abortController = new AbortController();
     this.#error = null;
     this.#endedAt = null;
     this.#setState('running');
@@ -171,7 +169,7 @@ export class LiveRun {
 
   /** Cancels the run. Resolves when none of its work is still running and any undo has finished. */
   async cancel(): Promise<void> {
-    if (this.#state === 'running') this.#abort.abort();
+    if (this.#state === 'running') this.#abortController.abort();
     if (this.#state === 'running' && this.plan.conductedRun !== undefined) this.#setState('undoing');
     await this.waitUntilSettled();
   }
@@ -190,16 +188,17 @@ export class LiveRun {
       const before = await takeInventory(this.deps.engine, this.lab);
       // The names of the containers and networks that the steps have created.
       const createdNames = new Set(this.record.steps.flatMap((step) => step.createdNames));
-      this.#closedTerminals += this.plan.closeTerminals();
+      this.#closedTerminalCount += this.plan.closeTerminals();
       const failures = await undoExecution(this.record, this.deps, () => this.#notifyWatchers());
-      // A `remove-nodes` step with `recreateOnUndo` is undone by recreating the container. The states of the follow-up
-      // actions are stored in the nodes, and the new container, which may be the lab's only node, lacks them. So call
-      // `onNodesRunning`, which writes the states again.
-      if (this.record.steps.some(({ step }) => step.kind === 'remove-nodes' && step.recreateOnUndo !== undefined))
-        await this.plan.onNodesRunning?.().catch(() => undefined);
+      // A container that the undo has recreated lacks the states of the follow-up actions, which are stored in the
+      // nodes. `onNodesRunning` writes them again.
+      const hasRecreatedNode = this.record.steps.some(
+        ({ step }) => step.kind === 'remove-nodes' && step.recreateOnUndo !== undefined,
+      );
+      if (hasRecreatedNode) await this.plan.onNodesRunning?.().catch(() => undefined);
       // Actions and snapshots get no receipt of removed objects. Their steps show what was undone.
       if (this.kind !== 'action' && this.kind !== 'take-snapshot')
-        await this.#takeReceipt(before, startedAt, createdNames);
+        await this.#checkRemoval(before, startedAt, createdNames);
       const [failure] = failures;
       this.#error =
         failure === undefined ? null : new LabError('engine/refused', `Not everything could be undone: ${failure.why}`);
@@ -210,14 +209,14 @@ export class LiveRun {
   }
 
   /**
-   * Executes a conducted run. `conduct` gets two functions: `run` executes steps that a cancellation stops, and
-   * `finish` executes steps that cannot be cancelled. After a failure or cancellation, the run ends as `undone` if the
-   * plan has restored the lab, and otherwise as `kept`.
+   * Executes a conducted run. Its plan can add steps that a cancellation stops (`run`), and steps that cannot be
+   * cancelled (`finish`). After a failure or cancellation, the run ends as `undone` if the plan has restored the lab,
+   * and otherwise as `kept`.
    */
   async #conduct(conducted: ConductedRun): Promise<void> {
     try {
       await conducted.conduct({
-        run: (steps) => this.#steps.add(steps, this.#abort.signal),
+        run: (steps) => this.#steps.add(steps, this.#abortController.signal),
         finish: (steps) => this.#steps.add(steps, new AbortController().signal),
       });
       this.#end('done');
@@ -263,21 +262,19 @@ export class LiveRun {
    * engine has now. If a destroy has left something behind, this also sets `#error`.
    * @param namesToRemove the names of the objects that should have been removed; by default everything of the lab
    */
-  async #takeReceipt(before: LabInventory, startedAt: number, namesToRemove?: ReadonlySet<string>): Promise<void> {
+  async #checkRemoval(before: LabInventory, startedAt: number, namesToRemove?: ReadonlySet<string>): Promise<void> {
     const after = await takeInventory(this.deps.engine, this.lab);
-    const comparison = compareInventories(
-      before,
-      this.plan.keepsSnapshots ? { ...after, snapshots: [] } : after,
-      this.record,
-    );
+    // Snapshots that the plan keeps on purpose are not leftovers.
+    const leftovers = this.plan.keepsSnapshots ? { ...after, snapshots: [] } : after;
+    const comparison = compareInventories(before, leftovers, this.record);
     const remained = comparison.remained.filter(({ name }) => namesToRemove === undefined || namesToRemove.has(name));
-    this.#closedTerminals += this.plan.closeTerminals();
+    this.#closedTerminalCount += this.plan.closeTerminals();
     const keptSnapshots = this.plan.keepsSnapshots ? after.snapshots : [];
     this.#receipt = {
       ...comparison,
       remained,
       ...(keptSnapshots.length === 0 ? {} : { keptSnapshots }),
-      closedTerminals: this.#closedTerminals,
+      closedTerminals: this.#closedTerminalCount,
       ms: Date.now() - startedAt,
     };
     const [firstRemaining] = this.#receipt.remained;
@@ -303,9 +300,9 @@ export class LiveRun {
     this.#state = state;
     this.#notifyWatchers();
     if (wasBusy && !this.isBusy) {
-      this.#untilSettled.resolve();
+      this.#whenSettled.resolve();
     } else if (!wasBusy && this.isBusy) {
-      this.#untilSettled = deferred();
+      this.#whenSettled = deferred();
     }
   }
 

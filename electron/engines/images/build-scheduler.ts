@@ -6,7 +6,7 @@ import { EventEmitter, once } from 'node:events';
  */
 export class BuildScheduler {
   private readonly imagesByForegroundWork = new Set<readonly string[]>();
-  private readonly backgroundBuilds = new Set<{ readonly name: string; readonly abort: AbortController }>();
+  private readonly backgroundBuilds = new Set<{ readonly name: string; readonly abortController: AbortController }>();
   private readonly events = new EventEmitter().setMaxListeners(0);
 
   /**
@@ -17,9 +17,9 @@ export class BuildScheduler {
     // A copy, so that each call has its own entry in the set.
     const neededImages = [...imageNames];
     this.imagesByForegroundWork.add(neededImages);
-    for (const { name, abort } of this.backgroundBuilds) {
+    for (const { name, abortController } of this.backgroundBuilds) {
       const isNeededInForeground = [...this.imagesByForegroundWork].flat().includes(name);
-      if (!isNeededInForeground) abort.abort();
+      if (!isNeededInForeground) abortController.abort();
     }
     try {
       return await work();
@@ -40,13 +40,13 @@ export class BuildScheduler {
   ): Promise<void> {
     for (;;) {
       while (this.imagesByForegroundWork.size > 0) await once(this.events, 'ended', { signal });
-      const backgroundBuild = { name, abort: new AbortController() };
+      const backgroundBuild = { name, abortController: new AbortController() };
       this.backgroundBuilds.add(backgroundBuild);
       try {
-        await build(AbortSignal.any([signal, backgroundBuild.abort.signal]));
+        await build(AbortSignal.any([signal, backgroundBuild.abortController.signal]));
         return;
       } catch (error) {
-        const wasInterrupted = backgroundBuild.abort.signal.aborted && !signal.aborted;
+        const wasInterrupted = backgroundBuild.abortController.signal.aborted && !signal.aborted;
         if (!wasInterrupted) throw error;
       } finally {
         this.backgroundBuilds.delete(backgroundBuild);

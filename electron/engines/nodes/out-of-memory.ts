@@ -4,13 +4,13 @@ import { sigkillExitCode } from '../node-access.ts';
 
 /** Returns the advice for a node with too little memory. @param memoryMiB the node's memory; 0 if unknown */
 export const suggestMoreMemory = (memoryMiB = 0): string => {
-  const value = memoryMiB === 0 ? '' : ` ${Math.min(4 * memoryMiB, memoryLimits.max)}`;
-  return `Deploy a lab with more memory per node, on Home or with \`--memory${value}\`.`;
+  const suggestedMemoryArgument = memoryMiB === 0 ? '' : ` ${Math.min(4 * memoryMiB, memoryLimits.max)}`;
+  return `Deploy a lab with more memory per node, on Home or with \`--memory${suggestedMemoryArgument}\`.`;
 };
 
 /**
- * Creates the error for a command that failed with `ExecResult.outOfMemory`. The kernel may have killed another
- * process, such as its server, rather than the command itself.
+ * Creates the error for a command that failed while its node ran out of memory. The kernel may have killed another
+ * process, such as the database server, rather than the command itself.
  */
 export function createOutOfMemoryError(
   command: string,

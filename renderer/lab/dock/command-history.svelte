@@ -16,7 +16,7 @@
 
   let history = $state.raw<LabHistory | null>(null);
   let script = $state.raw<string | null>(null);
-  let error = $state.raw<WireError | null>(null);
+  let scriptError = $state.raw<WireError | null>(null);
   /** The script as it was last copied to the clipboard. */
   let copiedScript = $state<string | null>(null);
 
@@ -29,18 +29,18 @@
   async function loadScript(): Promise<void> {
     try {
       script = (await lab.client.call('lab.script', { lab: lab.name })).script;
-      error = null;
+      scriptError = null;
     } catch (thrown) {
-      error = toWireError(thrown);
+      scriptError = toWireError(thrown);
     }
   }
   async function copyScript(): Promise<void> {
     if (script === null) return;
-    const written = await navigator.clipboard.writeText(script).then(
+    const wasCopied = await navigator.clipboard.writeText(script).then(
       () => true,
       () => false,
     );
-    if (written) copiedScript = script;
+    if (wasCopied) copiedScript = script;
     else shell.toasts.show({ mark: 'warn', title: words.noCopy });
   }
 
@@ -53,17 +53,15 @@
 
   /** An attachment that keeps the list scrolled to the newest entry, unless the user has scrolled up. */
   function followEnd(list: HTMLElement): () => void {
-    let scrollState = { top: 0, isAtEnd: true };
+    let scrollState = { top: 0, isFollowing: true };
     const onScroll = () => {
-      // Growth alone moves the list away from its end, so only scrolling up stops the following.
+      // New entries also move the list away from its end, so only scrolling up stops the following.
       const isAtEnd = list.scrollHeight - list.scrollTop - list.clientHeight < 8;
-      scrollState = {
-        top: list.scrollTop,
-        isAtEnd: isAtEnd || (scrollState.isAtEnd && list.scrollTop >= scrollState.top),
-      };
+      const hasScrolledUp = list.scrollTop < scrollState.top;
+      scrollState = { top: list.scrollTop, isFollowing: isAtEnd || (scrollState.isFollowing && !hasScrolledUp) };
     };
     const observer = new ResizeObserver(() => {
-      if (scrollState.isAtEnd) list.scrollTo({ top: list.scrollHeight });
+      if (scrollState.isFollowing) list.scrollTo({ top: list.scrollHeight });
     });
     for (const part of [list, ...list.children]) observer.observe(part);
     list.addEventListener('scroll', onScroll);
@@ -92,7 +90,7 @@
     <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
     <pre role="group" tabindex="0" aria-label={words.script}>{script}</pre>
   {:else}
-    <p class="sub pad">{error?.message ?? words.loading}</p>
+    <p class="sub pad">{scriptError?.message ?? words.loading}</p>
   {/if}
 </div>
 

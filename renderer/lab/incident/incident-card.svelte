@@ -107,8 +107,8 @@
             <div class="why">
               {#each warningsUnderWhy as warning, index (index)}<WarningText
                   {warning}
-                  offered={commandsWithButton}
-                  {hasAdvice}
+                  {commandsWithButton}
+                  showsFix={hasAdvice}
                 />{/each}
               {#if linkFaultQuote !== undefined}<Quote quote={linkFaultQuote} />{/if}
             </div>
@@ -147,10 +147,7 @@
             {/each}
           </Fold>
           <Fold title={words.effects} count={furtherEffects.length}>
-            {#each furtherEffects as warning, index (index)}<WarningText
-                {warning}
-                offered={commandsWithButton}
-              />{/each}
+            {#each furtherEffects as warning, index (index)}<WarningText {warning} {commandsWithButton} />{/each}
           </Fold>
         </div>
       </ScrollPart>

@@ -29,18 +29,18 @@
   const words = labWords.links;
   const failure = new InlineFailure();
   const faults = $derived(
-    lab.faults.all.filter((link) => [link.from, link.to].every((end) => end === from || end === to)),
+    lab.faults.all.filter((fault) => [fault.from, fault.to].every((end) => end === from || end === to)),
   );
-  const repair = $derived(buildLinkRepairRequest(from, to));
+  const healRequest = $derived(buildLinkRepairRequest(from, to));
 </script>
 
 <Section title={words.form.title}>
   <div class="stack">
     <ul class="t12">
-      {#each faults as link (link.key)}
+      {#each faults as fault (fault.key)}
         <li>
-          <b><Unbroken text="{formatLinkEnds(link)}: {link.short}" /></b>
-          {#if link.until !== undefined}<span class="sub">{words.endsIn(link.until - lab.now)}</span>{/if}
+          <b><Unbroken text="{formatLinkEnds(fault)}: {fault.short}" /></b>
+          {#if fault.until !== undefined}<span class="sub">{words.endsIn(fault.until - lab.now)}</span>{/if}
         </li>
       {/each}
     </ul>
@@ -52,9 +52,9 @@
           <Button
             small
             icon={Plug}
-            title={formatLinkCommand(lab.name, repair)}
+            title={formatLinkCommand(lab.name, healRequest)}
             busy={links.isChanging}
-            onclick={() => void failure.attempt(links.set(repair))}
+            onclick={() => void failure.attempt(links.set(healRequest))}
           >
             {words.healOne}
           </Button>

@@ -6,25 +6,28 @@
   import { listLeaderBeliefs, explainDisagreement, type LeaderBelief } from './beliefs.ts';
 
   /**
-   * The table "Leader according to each node" in the side panel and the drill card: a row per node and a column per
-   * database, followed by an explanation of any disagreement.
+   * The table "Leader according to each node", in the side panel and beside a running drill. It has a row per node and
+   * a column per database, followed by an explanation of any disagreement.
    */
   interface Props {
     databases: readonly DatabaseView[];
-    /** Omits the explanation below the table, for when it is shown elsewhere. */
-    unexplained?: boolean;
+    /** For when the explanation is shown elsewhere. */
+    hidesExplanation?: boolean;
   }
-  let { databases, unexplained = false }: Props = $props();
+  let { databases, hidesExplanation = false }: Props = $props();
 
   const lab = getLab();
   const words = labWords.matrix;
-  /** A row for each node that has a replica. Each cell is the node's belief about who leads one database, or null. */
+  /**
+   * A row for each node that has a replica. Each cell is the node's belief about who leads one database. It is null or
+   * has the state `none` if the node has no replica of that database.
+   */
   const rows = $derived.by(() => {
     const beliefsByDatabase = databases.map(
       (database) => new Map(listLeaderBeliefs(database).map((cell) => [cell.node, cell])),
     );
-    const names = lab.view?.nodes.map((node) => node.name) ?? [];
-    return names
+    const nodeNames = lab.view?.nodes.map((node) => node.name) ?? [];
+    return nodeNames
       .map((node) => ({ node, cells: beliefsByDatabase.map((cells) => cells.get(node) ?? null) }))
       .filter((row) => row.cells.some((cell) => cell !== null && cell.state !== 'none'));
   });
@@ -34,8 +37,10 @@
   const isAwaitingResponse = (cells: readonly (LeaderBelief | null)[]): boolean =>
     cells.some((cell) => cell?.state === 'asking');
   /** Returns the time of the node's newest response, or null if it has never responded. */
-  const getLastSeenAt = (cells: readonly (LeaderBelief | null)[]): number | null =>
-    Math.max(0, ...cells.map((cell) => cell?.observedAt ?? 0)) || null;
+  function getLastSeenAt(cells: readonly (LeaderBelief | null)[]): number | null {
+    const newestResponseAt = Math.max(0, ...cells.map((cell) => cell?.observedAt ?? 0));
+    return newestResponseAt > 0 ? newestResponseAt : null;
+  }
 
   function describeUnresponsiveNode(cells: readonly (LeaderBelief | null)[]): string {
     if (isAwaitingResponse(cells)) return words.asking;
@@ -88,7 +93,7 @@
     </tbody>
   </table>
 </div>
-{#if !unexplained}
+{#if !hidesExplanation}
   <p>{explanation}</p>
 {/if}
 

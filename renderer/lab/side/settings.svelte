@@ -11,47 +11,51 @@
   /** The side panel's section with the settings that the lab was deployed with. */
   interface Props {
     view: LabView;
-    /** How the lab was created, including the files (`documents`) that it was created from. */
-    made: LabOrigin;
+    origin: LabOrigin;
   }
-  let { view, made }: Props = $props();
+  let { view, origin }: Props = $props();
 
   const lab = getLab();
   const words = labWords.lab;
   /** The recipe's definitions of its settings, with their titles, types and defaults. */
   const parameters = $derived(lab.recipe?.parameters ?? []);
+  const memberCount = $derived(view.nodes.filter(({ auxiliary }) => auxiliary === undefined).length);
   const facts = $derived.by((): readonly Fact[] => [
     { name: words.recipe, value: view.recipeTitle, plain: true },
     {
       name: words.nodes,
-      value: words.asked(view.nodes.filter(({ auxiliary }) => auxiliary === undefined).length, view.request.nodes),
+      value: words.asked(memberCount, view.request.nodes),
       plain: true,
     },
     { name: words.memory, value: words.memoryEach(view.request.memoryMiB), plain: true },
     ...Object.entries(view.request.settings).flatMap(([key, value]) => {
       const parameter = parameters.find((one) => one.key === key);
-      return isShown(parameter, value) ? [toFact(key, parameter, value)] : [];
+      return isListedAsFact(parameter, value) ? [toFact(key, parameter, value)] : [];
     }),
     ...(view.createdAt === null
       ? []
       : [{ name: words.made, value: words.madeAt(view.createdAt, lab.now), plain: true }]),
   ]);
-  /** The multi-line settings, except those that are also listed among the lab's files. */
+  /**
+   * The multi-line settings, except those that the side panel already lists among the files from which the lab was
+   * created.
+   */
   const multilineSettings = $derived(
     parameters.flatMap((parameter) => {
       const value = view.request.settings[parameter.key];
       const isMultiline =
         parameter.type === 'text' && parameter.lines === true && typeof value === 'string' && value !== '';
-      if (made.documents.some(({ setting }) => setting === parameter.key)) return [];
+      const isListedAsFile = origin.documents.some(({ setting }) => setting === parameter.key);
+      if (isListedAsFile) return [];
       return isMultiline ? [{ title: parameter.title, text: value }] : [];
     }),
   );
 
   /**
-   * Whether a setting is listed as a fact. Rarely used settings at their default, empty texts and multi-line texts are
-   * not.
+   * Whether a setting is listed as a name and value. Rarely used settings at their default, empty texts and multi-line
+   * texts are not.
    */
-  function isShown(parameter: Parameter | undefined, value: Setting): boolean {
+  function isListedAsFact(parameter: Parameter | undefined, value: Setting): boolean {
     if (parameter?.rare === true && value === parameter.default) return false;
     return !(parameter?.type === 'text' && (value === '' || parameter.lines === true));
   }

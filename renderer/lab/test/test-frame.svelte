@@ -12,37 +12,39 @@
   import type { TestState } from './test-state.svelte.ts';
 
   /**
-   * The layout that the test sheet's forms share: choices at the left, the plan at the right, and the equivalent
-   * command with the start button below.
+   * The layout that the forms for a drill, a proof and an experiment share: choices at the left, the plan at the right,
+   * and below them the equivalent command and the start button.
    */
   interface Props {
     tests: TestState;
     /** The arguments of the `quorate` command that starts the same test. Null while it cannot be started. */
-    command: readonly string[] | null;
-    /** The label of the start button. */
-    go: string;
+    commandArgs: readonly string[] | null;
+    startLabel: string;
     /** Starts the test. @throws if the backend refuses it */
-    start: () => Promise<void>;
+    onStart: () => Promise<void>;
     /** The error that prevented building a plan. */
-    error?: WireError | null;
+    planError?: WireError | null;
     /** The controls in the left column. */
     choices: Snippet;
     /** The plan and the forecast. */
     children: Snippet;
   }
-  let { tests, command, go, start, error = null, choices, children }: Props = $props();
+  let { tests, commandArgs, startLabel, onStart, planError = null, choices, children }: Props = $props();
 
-  const failure = new InlineFailure();
+  const startFailure = new InlineFailure();
   let isStarting = $state(false);
-  /** The command that was last tried. `failure` is shown only while the form still describes that command. */
-  let triedLine = $state('');
-  const line = $derived(command === null ? '' : formatShellLine(['quorate', ...command]));
-  const shownError = $derived((triedLine === line ? failure.error : null) ?? error);
+  /**
+   * The command line of the last attempt to start. `startFailure` is shown only while the form still describes that
+   * command.
+   */
+  let attemptedCommandLine = $state('');
+  const commandLine = $derived(commandArgs === null ? '' : formatShellLine(['quorate', ...commandArgs]));
+  const shownError = $derived((attemptedCommandLine === commandLine ? startFailure.error : null) ?? planError);
 
-  async function run(): Promise<void> {
-    triedLine = line;
+  async function startTest(): Promise<void> {
+    attemptedCommandLine = commandLine;
     isStarting = true;
-    if (await failure.attempt(start())) tests.close();
+    if (await startFailure.attempt(onStart())) tests.close();
     isStarting = false;
   }
 </script>
@@ -59,17 +61,17 @@
 </div>
 <div class="foot">
   <div class="grow">
-    {#if line !== ''}<TypedCommand lines={[line]} />{/if}
+    {#if commandLine !== ''}<TypedCommand lines={[commandLine]} />{/if}
   </div>
   <Button onclick={tests.close}>{pageWords.common.cancel}</Button>
   <Button
     kind="primary"
     icon={Play}
-    disabled={command === null || tests.obstacle !== null}
+    disabled={commandArgs === null || tests.obstacle !== null}
     busy={isStarting}
-    onclick={() => void run()}
+    onclick={() => void startTest()}
   >
-    {go}
+    {startLabel}
   </Button>
 </div>
 

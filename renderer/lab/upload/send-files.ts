@@ -17,20 +17,20 @@ interface UploadCallbacks {
 export async function sendFiles(
   client: BackendClient,
   target: UploadStart,
-  picked: readonly PickedEntry[],
+  entries: readonly PickedEntry[],
   callbacks: UploadCallbacks,
 ): Promise<void> {
   const { id } = await client.call('upload.start', target);
   let sentBytes = 0;
   try {
-    for (const { path, file } of picked) {
+    for (const { path, file } of entries) {
       let offset = 0;
       // A folder has no `file`. Like an empty file, it is sent as one empty chunk.
       do {
         const bytes = file === null ? new Uint8Array() : await readFileChunk(file, path, offset);
         // Only an entry's first chunk has its path and size. A size of null marks a folder.
-        const newEntry = offset === 0 ? { entry: { path, size: file?.size ?? null } } : {};
-        await client.call('upload.write', { id, ...newEntry, base64: toBase64(bytes) }, callbacks.signal);
+        const entryHeader = offset === 0 ? { entry: { path, size: file?.size ?? null } } : {};
+        await client.call('upload.write', { id, ...entryHeader, base64: toBase64(bytes) }, callbacks.signal);
         offset += uploadLimits.chunkBytes;
         sentBytes += bytes.length;
         callbacks.onProgress(sentBytes);
@@ -47,13 +47,13 @@ export async function sendFiles(
 }
 
 /**
- * Reads the chunk of a file that starts at byte `from`.
+ * Reads the chunk of a file that starts at this byte offset.
  * @param path the file's path, for the error message
  * @throws LabError 'input/invalid' if the file cannot be read
  */
-export async function readFileChunk(file: File, path: string, from: number): Promise<Uint8Array> {
+export async function readFileChunk(file: File, path: string, offset: number): Promise<Uint8Array> {
   try {
-    return new Uint8Array(await file.slice(from, from + uploadLimits.chunkBytes).arrayBuffer());
+    return new Uint8Array(await file.slice(offset, offset + uploadLimits.chunkBytes).arrayBuffer());
   } catch (cause) {
     throw new LabError('input/invalid', labWords.upload.unreadable(path), { cause });
   }

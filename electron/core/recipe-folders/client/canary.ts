@@ -21,7 +21,7 @@ export function buildCanaryClientSpec(file: RecipeFile): CanarySpec | null {
   const promoteAction = file.actions.find(({ id }) => id === database.promote);
   return {
     database: database.id,
-    client: (from) => createScriptClient(canary, from),
+    client: (clientContext) => createScriptClient(canary, clientContext),
     killServer: (node) => killCommand(database, node),
     ...(promoteAction === undefined ? {} : buildManualFailover(file, promoteAction)),
   };
@@ -31,27 +31,23 @@ export function buildCanaryClientSpec(file: RecipeFile): CanarySpec | null {
  * Builds the command that kills the database server: the recipe's `kill` script, or else SIGKILL to the server's
  * service.
  */
-function killCommand({ kill, user, service }: FileDatabase, node: string): NodeCommand {
-  if (kill === null) return on(node, 'systemctl', 'kill', '--signal=KILL', service ?? '');
-  return scriptCommand(node, kill, user);
+function killCommand({ kill: killScript, user, service }: FileDatabase, node: string): NodeCommand {
+  if (killScript === null) return on(node, 'systemctl', 'kill', '--signal=KILL', service ?? '');
+  return scriptCommand(node, killScript, user);
 }
 
 /**
- * Builds the failover of a database that has no failover manager, from the recipe's own actions:
- * - `chooseCandidate` names the standby to promote;
- * - `promote` lists the commands that promote that standby;
- * - `rejoin` lists the commands that make the old primary follow the new one;
- * - `byHand` describes the same actions for repairing a lab after a manual promotion.
- * In a drill, `target` is the node that the fault breaks.
+ * Builds the failover of a database that has no failover manager, from the recipe's own actions: one promotes a
+ * standby, and another, if there is one, makes the old primary rejoin as a standby. A drill's `target` is the node that
+ * its fault breaks.
  */
 function buildManualFailover(
   file: RecipeFile,
   promoteAction: FileAction,
 ): Pick<CanarySpec, 'chooseCandidate' | 'promote' | 'rejoin' | 'byHand'> {
-  const demoteAction = file.actions.find(({ repairs }) => repairs === 'old primary');
-  // `holdWrites(node)` returns the commands that block and unblock writes on a node. Undefined if the recipe has no
-  // such scripts.
-  const holdWrites = getWriteHold(file);
+  const rejoinAction = file.actions.find(({ repairs }) => repairs === 'old primary');
+  // Returns the commands that block and unblock writes on a node. Undefined if the recipe has no such scripts.
+  const getWriteBlockCommands = getWriteHold(file);
   // Plans an action on `node` with its default settings, and returns all its commands in order.
   const listActionCommands = (action: FileAction, drill: DrillRequest, node: string, leader: string) => {
     const settings = {
@@ -62,7 +58,7 @@ function buildManualFailover(
       chains.flat(),
     );
   };
-  const failover: Pick<CanarySpec, 'chooseCandidate' | 'promote' | 'rejoin'> = {
+  const drillFailover: Pick<CanarySpec, 'chooseCandidate' | 'promote' | 'rejoin'> = {
     chooseCandidate: (drill) => findPromotionCandidate(file, drill),
     promote: (drill) => {
       const candidate = findPromotionCandidate(file, drill);
@@ -73,30 +69,31 @@ function buildManualFailover(
     },
     rejoin: (drill, promoteCommands) => {
       const candidate = findPromotionCandidate(file, drill);
-      if (demoteAction === undefined || candidate === null || promoteCommands.length === 0) return [];
-      const demoteCommands = listActionCommands(demoteAction, drill, drill.target, candidate);
-      const unblockWrites = holdWrites?.(drill.target).release ?? [];
-      return [...demoteCommands, ...unblockWrites];
+      const wasPromoted = promoteCommands.length > 0;
+      if (rejoinAction === undefined || candidate === null || !wasPromoted) return [];
+      const rejoinCommands = listActionCommands(rejoinAction, drill, drill.target, candidate);
+      const unblockWrites = getWriteBlockCommands?.(drill.target).release ?? [];
+      return [...rejoinCommands, ...unblockWrites];
     },
   };
-  if (demoteAction === undefined) return failover;
+  if (rejoinAction === undefined) return drillFailover;
   // The digest is a checksum of a replica, without the canary's writes.
   const digest = getCanaryDigest(file);
   return {
-    ...failover,
+    ...drillFailover,
     byHand: {
       promoteActionId: promoteAction.id,
-      chooseFollowAction: (node) => ({ action: demoteAction.id, node }),
+      chooseFollowAction: (node) => ({ action: rejoinAction.id, node }),
       replaceCopies: [],
       ...(digest === undefined ? {} : { digest }),
-      ...(holdWrites === undefined ? {} : { holdWrites }),
+      ...(getWriteBlockCommands === undefined ? {} : { holdWrites: getWriteBlockCommands }),
     },
   };
 }
 
 /**
- * Returns the follower with the newest data, as the candidate for promotion. Returns null if the broken node is not the
- * primary, or if only its process is killed, which restarts by itself.
+ * Returns the standby with the newest data, as the candidate for promotion. Returns null if the broken node is not the
+ * primary, or if the fault only kills the server's process, which then restarts by itself.
  */
 function findPromotionCandidate(file: RecipeFile, { view, target, fault }: DrillRequest): string | null {
   const database = findMainDatabaseView(file, view);

@@ -30,8 +30,8 @@ export interface ScriptOutline {
 
 interface Context extends Pick<VariableUse, 'isArithmetic' | 'assignedTo'> {
   /**
-   * The offset to report for everything inside this syntax node, or null to use the parser's offsets. Inside backquotes
-   * with escapes, the parser's offsets refer to the unescaped text rather than to the script.
+   * If set, everything inside this syntax node is reported at this offset. That is needed inside backquotes with
+   * escapes, where the parser's offsets refer to the unescaped text rather than to the script.
    */
   readonly at: number | null;
   readonly quoted: boolean;
@@ -39,7 +39,7 @@ interface Context extends Pick<VariableUse, 'isArithmetic' | 'assignedTo'> {
 
 /** The context of ordinary command text: not arithmetic, not assigned to a variable, and not quoted. */
 const plainContext = { isArithmetic: false, assignedTo: null, quoted: false } as const;
-const identifier = /^[A-Za-z_]\w*/;
+const leadingIdentifier = /^[A-Za-z_]\w*/;
 /** The builtins that set the variables whose names are passed to them. */
 const assigningBuiltins = 'read mapfile readarray getopts local declare typeset export readonly printf wait let'.split(
   ' ',
@@ -53,7 +53,7 @@ const assigningBuiltins = 'read mapfile readarray getopts local declare typeset 
  */
 export function outlineScript(script: string): ScriptOutline {
   const errors: ScriptFragment[] = [];
-  const uses: VariableUse[] = [];
+  const variableUses: VariableUse[] = [];
   const assignedVariables = new Set<string>();
   const commands: ScriptFragment[][] = [];
   const unquotedFragments: ScriptFragment[] = [];
@@ -63,26 +63,26 @@ export function outlineScript(script: string): ScriptOutline {
   /**
    * Records a read of the variable whose name is at the start of `text`. Special parameters such as `$1` and `$@` are
    * ignored.
-   * @param guarded whether the read allows for the variable being unset, as `${name:-default}` does
    */
-  function recordUse(text: string, pos: number, { isArithmetic, assignedTo, at }: Context, guarded = false): void {
-    const [name] = identifier.exec(text) ?? [];
-    if (name !== undefined) uses.push({ text: name, at: at ?? pos, allowsUnset: guarded, isArithmetic, assignedTo });
+  function recordUse(text: string, pos: number, { isArithmetic, assignedTo, at }: Context, allowsUnset = false): void {
+    const [name] = leadingIdentifier.exec(text) ?? [];
+    if (name !== undefined)
+      variableUses.push({ text: name, at: at ?? pos, allowsUnset: allowsUnset, isArithmetic, assignedTo });
   }
 
   /** Visits `${…}`: records the read of the variable, and visits the array index and the operands. */
   function visitExpansion(node: ParameterExpansionPart, context: Context): void {
     const { parameter, prefix, index, operation } = node;
     // The operator of `${name:-value}`, `${name:=value}` and the like. Those that end in `=` assign the value.
-    const operator = operation?.type === 'Default' ? operation.operator : '';
-    const isGuarded = operator !== '';
+    const defaultOperator = operation?.type === 'Default' ? operation.operator : '';
+    const allowsUnset = defaultOperator !== '';
     // `${#name}` yields only a length, so the value itself is neither evaluated nor assigned.
     const useContext = prefix === '#' ? { ...context, ...plainContext } : context;
     // `${!prefix*}` lists variable names, and reads no value.
     const listsNames = operation?.type === 'Names';
-    if (operator.endsWith('=')) assignedVariables.add(parameter);
+    if (defaultOperator.endsWith('=')) assignedVariables.add(parameter);
     if (operation?.type === 'Unknown') errors.push({ text: 'bad substitution', at: context.at ?? node.pos });
-    else if (!listsNames) recordUse(parameter, node.pos, useContext, isGuarded);
+    else if (!listsNames) recordUse(parameter, node.pos, useContext, allowsUnset);
     if (index !== undefined) visit(index, { ...context, assignedTo: null, isArithmetic: areIndexesArithmetic });
     // The offset and length in `${name:offset:length}` are arithmetic.
     if (operation !== undefined)
@@ -99,7 +99,7 @@ export function outlineScript(script: string): ScriptOutline {
     // `printf` sets only the variable after `-v`.
     const assignedNames = name === 'printf' ? args.filter((_, index) => args[index - 1] === '-v') : args;
     if (assigningBuiltins.includes(name))
-      for (const word of assignedNames) assignedVariables.add(identifier.exec(word)?.[0] ?? '');
+      for (const word of assignedNames) assignedVariables.add(leadingIdentifier.exec(word)?.[0] ?? '');
     // The arguments of `let` are arithmetic.
     forEachChild(node, (child) => visit(child, { ...context, isArithmetic: name === 'let' && child !== node.name }));
   }
@@ -120,7 +120,7 @@ export function outlineScript(script: string): ScriptOutline {
       for (const { message, pos } of node.errors ?? []) errors.push({ text: message, at: context.at ?? pos });
       visitChildren(plainContext);
     } else if (node.type === 'CommandExpansion')
-      // A nested script with a `source` of its own has offsets into that text; see `Context.at`.
+      // A nested script with a `source` of its own has offsets into that text; see `Context.offsetOverride`.
       visitChildren(node.script?.source === undefined ? {} : { at: context.at ?? node.pos });
     else if (node.type === 'SimpleExpansion') recordUse(node.text.slice(1), node.pos, context);
     else if (node.type === 'ParameterExpansion') visitExpansion(node, context);
@@ -146,7 +146,7 @@ export function outlineScript(script: string): ScriptOutline {
   }
 
   visit(parse(script), { ...plainContext, at: null });
-  return { errors, variableUses: uses, assignedVariables, commands, unquotedFragments };
+  return { errors, variableUses: variableUses, assignedVariables, commands, unquotedFragments };
 }
 
 /** Returns the variable that a syntax node sets, or the empty string. */
@@ -155,7 +155,7 @@ function getAssignedVariable(node: SyntaxNode): string {
   if (node.type === 'FileDescriptorVariable') return node.name;
   if (node.type === 'Coproc') return node.name?.value ?? '';
   if (node.type !== 'ArithmeticBinary' || node.operator !== '=' || node.left.type !== 'ArithmeticWord') return '';
-  return identifier.exec(node.left.value)?.[0] ?? '';
+  return leadingIdentifier.exec(node.left.value)?.[0] ?? '';
 }
 
 /** Returns how a syntax node changes the context (arithmetic, quoted) for its children. */

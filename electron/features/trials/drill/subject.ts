@@ -16,13 +16,13 @@ export interface DrillSubject {
   readonly target: string;
   /** Whether `target` led the database before the fault. */
   readonly wasLeader: boolean;
-  /** The node in which the writing test client runs. */
+  /** The node on which the canary runs. */
   readonly from: string;
   /** The event shown once the fault is injected, e.g. `node-1 killed`. */
   readonly eventText: string;
   /**
-   * Returns the commands that bring the node back, and make it follow in the databases that were promoted manually so
-   * far. Null if a supervisor restarts its server.
+   * Returns the commands that repair the node: they bring it back, and make it a standby in each database where another
+   * node has been promoted by hand. Null if a supervisor restarts the node's server.
    */
   readonly remedy: (() => DrillView['remedy']) | null;
   /** What has to move off the broken node before traffic flows again, such as a gateway. */

@@ -29,50 +29,51 @@ export const formatCodePoint = (character: string): string =>
 export const findHiddenCharacter = (text: string): number => text.search(hiddenCharacter);
 
 /**
- * Returns the tree if it is a non-empty scalar. Otherwise reports an error, and returns null.
- * @param what the expected form, for the error's message, e.g. `a script`
+ * Returns the tree if it is a scalar with a value. Otherwise reports an error, and returns null.
+ * @param expected what the error's message says is expected, e.g. `a script`
  */
-function requireLeaf(tree: YamlTree, location: ValueLocation, what: string, fix: string): YamlLeaf | null {
+function requireLeaf(tree: YamlTree, location: ValueLocation, expected: string, fix: string): YamlLeaf | null {
   if (tree.kind === 'leaf' && tree.value !== null) return tree;
-  refuseForm(tree, location, what, fix);
+  refuseForm(tree, location, expected, fix);
   return null;
 }
 
-const getTextFix = (tree: YamlTree) =>
+const getFixForNonText = (tree: YamlTree) =>
   tree.kind === 'leaf' ? 'Write the text after the colon.' : 'If it is a text with `: `, `[` or `{`, put it in quotes.';
 
 /**
- * The shape of any text, exactly as it is written. Like every shape here, it has a `description` for the reference, a
- * JSON `schema`, a parser (`read`) that reports validation errors instead of throwing, and a `placeholder` that stands
- * in for a value that cannot be read.
+ * The shape of any text, exactly as it is written. Like every shape, it has a `description` for the reference, a JSON
+ * `schema`, a parser (`read`) that reports validation errors instead of throwing, and a `placeholder` that stands in
+ * for a value that cannot be read.
  */
 export const rawTextShape: YamlShape<string> = {
   description: 'text',
   placeholder: '',
   schema: { type: 'string' },
-  read: (tree, location) => requireLeaf(tree, location, 'text', getTextFix(tree))?.text ?? '',
+  read: (tree, location) => requireLeaf(tree, location, 'text', getFixForNonText(tree))?.text ?? '',
 };
 
-/** The shape of a non-empty line of text. `tidy` normalises its whitespace before the length is checked. */
+/** The shape of a non-empty line of text. Its whitespace is normalised before its length is checked. */
 function oneLineShape(
   maxLength: number,
-  tidy: (written: string) => string,
+  normaliseWhitespace: (written: string) => string,
   { refusesHidden }: { readonly refusesHidden: boolean },
 ): YamlShape<string> {
   return {
     ...rawTextShape,
     schema: { type: ['string', 'number'], minLength: 1, ...(maxLength === Infinity ? {} : { maxLength }) },
     read(tree, location) {
-      const leaf = requireLeaf(tree, location, 'text', getTextFix(tree));
+      const leaf = requireLeaf(tree, location, 'text', getFixForNonText(tree));
       if (leaf === null) return '';
-      const tidied = tidy(leaf.text);
+      const normalised = normaliseWhitespace(leaf.text);
       const refuse = (why: string, fix: string) => refuseValue(location, leaf.at, why, fix);
-      const firstHiddenCharacter = refusesHidden ? tidied[findHiddenCharacter(tidied)] : undefined;
+      const firstHiddenCharacter = refusesHidden ? normalised[findHiddenCharacter(normalised)] : undefined;
       if (firstHiddenCharacter !== undefined)
         refuse(`has the invisible character ${formatCodePoint(firstHiddenCharacter)}`, 'Remove it.');
-      else if (tidied === '') refuse('is empty', 'Write a text.');
-      else if (tidied.length > maxLength) refuse(`has ${tidied.length} characters`, `Shorten it to ${maxLength}.`);
-      return tidied;
+      else if (normalised === '') refuse('is empty', 'Write a text.');
+      else if (normalised.length > maxLength)
+        refuse(`has ${normalised.length} characters`, `Shorten it to ${maxLength}.`);
+      return normalised;
     },
   };
 }
@@ -104,18 +105,22 @@ export const scriptShape: YamlShape<string> = {
   },
 };
 
-/** The shape of a word that matches a pattern. @param rule describes the pattern in messages, after "Use" */
-export function wordShape(what: string, pattern: RegExp, rule: string): YamlShape<string> {
+/**
+ * The shape of a word that matches a pattern.
+ * @param noun what the word is, e.g. `name`
+ * @param rule describes the pattern in messages, after "Use"
+ */
+export function wordShape(noun: string, pattern: RegExp, rule: string): YamlShape<string> {
   return {
-    description: what,
+    description: noun,
     placeholder: '',
     schema: { type: 'string', pattern: pattern.source },
     read(tree, location) {
-      const leaf = requireLeaf(tree, location, `a ${what}`, `Use ${rule}.`);
+      const leaf = requireLeaf(tree, location, `a ${noun}`, `Use ${rule}.`);
       if (leaf === null) return '';
       if (!pattern.test(leaf.text))
         location.findings.reportUnreadable(location.path, leaf.at, [
-          `"${sanitiseInput(leaf.text)}" is not a valid ${what}.`,
+          `"${sanitiseInput(leaf.text)}" is not a valid ${noun}.`,
           `Use ${rule}.`,
         ]);
       return leaf.text;
@@ -125,16 +130,16 @@ export function wordShape(what: string, pattern: RegExp, rule: string): YamlShap
 
 /** The shape of one of these words. */
 export function enumShape<const W extends string>(...words: readonly [W, ...W[]]): YamlShape<W> {
-  const what = words.map((word) => `\`${word}\``).join(', ');
+  const wordList = words.map((word) => `\`${word}\``).join(', ');
   return {
-    description: what,
+    description: wordList,
     placeholder: words[0],
     schema: { enum: words },
     read(tree, location) {
       const text = tree.kind === 'leaf' ? tree.text : '';
       const match = words.find((word) => word === text);
       if (match === undefined)
-        refuseForm(tree, location, `one of ${what}`, suggestKnownWord(text, words, 'Use one of these'));
+        refuseForm(tree, location, `one of ${wordList}`, suggestKnownWord(text, words, 'Use one of these'));
       return match ?? words[0];
     },
   };
@@ -143,20 +148,21 @@ export function enumShape<const W extends string>(...words: readonly [W, ...W[]]
 /** The shape of a duration, size, rate or count, as {@link parseAmount} reads it. */
 export function amountShape(limitsAndUnit: AmountSpec): YamlShape<number> {
   const { unit, min, max, needsUnit } = limitsAndUnit;
-  const measure = findMeasure(unit);
+  const quantityKind = findMeasure(unit);
   const numberType = limitsAndUnit.allowsFractions ? 'number' : 'integer';
   const limits = { minimum: min, maximum: max };
-  // A number with a unit, such as `5s`. Some measures also allow sums, such as `1m 30s`.
-  const pattern = `^(?:[0-9.]+ ?(?:${measure?.pattern}) ?)${measure?.hasSums ? '+' : ''}$`;
+  // A number with a unit, such as `5s`. Some kinds of quantity also allow sums, such as `1m 30s`.
+  const pattern = `^(?:[0-9.]+ ?(?:${quantityKind?.pattern}) ?)${quantityKind?.hasSums ? '+' : ''}$`;
+  const isPlainCount = quantityKind === null;
   const schemaWithUnit = needsUnit ? { type: 'string', pattern } : { type: [numberType, 'string'], ...limits, pattern };
   return {
     description: needsUnit
       ? `${formatAmount(min, unit)} to ${formatAmount(max, unit)}, with a unit`
       : `${min} to ${max} ${unit}`.trim(),
     placeholder: min,
-    schema: measure === null ? { type: numberType, ...limits } : schemaWithUnit,
+    schema: isPlainCount ? { type: numberType, ...limits } : schemaWithUnit,
     read(tree, location) {
-      const leaf = requireLeaf(tree, location, measure?.description ?? 'a number', 'Write one after the colon.');
+      const leaf = requireLeaf(tree, location, quantityKind?.description ?? 'a number', 'Write one after the colon.');
       if (leaf === null) return min;
       const parsed = parseAmount(leaf.text, limitsAndUnit);
       if ('value' in parsed) return parsed.value;
@@ -170,12 +176,16 @@ export function amountShape(limitsAndUnit: AmountSpec): YamlShape<number> {
 export const integer = (min: number, max: number, unit = ''): YamlShape<number> => amountShape({ unit, min, max });
 
 /** The shape of a number, or of a word that does not begin with a digit. */
-export function numberOr<W extends string>(number: YamlShape<number>, other: YamlShape<W>): YamlShape<number | W> {
+export function numberOr<W extends string>(
+  numberShape: YamlShape<number>,
+  alternativeShape: YamlShape<W>,
+): YamlShape<number | W> {
   return {
-    description: `number, or ${other.description}`,
-    placeholder: number.placeholder,
-    schema: { anyOf: [number.schema, other.schema] },
-    read: (tree, location) => (tree.kind === 'leaf' && /^-?\d/.test(tree.text) ? number : other).read(tree, location),
+    description: `number, or ${alternativeShape.description}`,
+    placeholder: numberShape.placeholder,
+    schema: { anyOf: [numberShape.schema, alternativeShape.schema] },
+    read: (tree, location) =>
+      (tree.kind === 'leaf' && /^-?\d/.test(tree.text) ? numberShape : alternativeShape).read(tree, location),
   };
 }
 
@@ -205,9 +215,9 @@ export const settingValue: YamlShape<Setting> = {
   },
 };
 
-/** The shape of the settings of a lab or of an action. Invalid ones are left out. The placeholder is `{}`. */
+/** The shape of the settings of a lab or of an action. Invalid settings are left out. */
 export const settingValues: YamlShape<Readonly<Record<string, Setting>>> = refineShape(
   mapShape(rawTextShape, settingValue, 'values by name'),
-  {},
+  /* placeholder */ {},
   (entries, location) => pickWrittenValues(Object.fromEntries(entries), location) as Record<string, Setting>,
 );

@@ -8,8 +8,8 @@ import { findDqliteDatabase } from './action-helpers.ts';
 
 /**
  * Returns the action that restores a member's `cluster.https_address` to the address by which the other members know
- * it. `config set` refuses to change that setting, so people edit the local database instead, which leaves the other
- * members with the old address.
+ * it. The two can differ after somebody has edited that setting in the member's local database, which people do because
+ * `config set` refuses to change it.
  */
 export function restoreAddressAction(dialect: LxdDialect): RecipeAction {
   return nodeAction({
@@ -28,15 +28,15 @@ export function restoreAddressAction(dialect: LxdDialect): RecipeAction {
       const address = servers?.find((server) => server.node === node)?.address;
       if (address === undefined)
         throw new LabError('input/invalid', `No other member that responds knows ${node}.`, { field: 'node' });
-      const update = `UPDATE config SET value = '${address.replaceAll("'", "''")}' WHERE key = 'cluster.https_address'`;
+      const updateStatement = `UPDATE config SET value = '${address.replaceAll("'", "''")}' WHERE key = 'cluster.https_address'`;
       return [
         commandsStep('set', `Set the address to ${address}`, [
-          [on(node, 'sqlite3', '-cmd', '.timeout 5000', dialect.localDatabase, update)],
+          [on(node, 'sqlite3', '-cmd', '.timeout 5000', dialect.localDatabase, updateStatement)],
         ]),
         commandsStep(
           'start',
           `Start the daemon of ${node} again`,
-          [[...killAndRestartDaemon(dialect, node), waitReadyCommand(dialect, node, 90)]],
+          [[...killAndRestartDaemon(dialect, node), waitReadyCommand(dialect, node, /* timeoutSeconds */ 90)]],
           {
             timeout: 100_000,
           },

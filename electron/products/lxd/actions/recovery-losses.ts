@@ -20,38 +20,39 @@ import type { LxdDialect } from '../dialect.ts';
 import { findDqliteDatabase } from './action-helpers.ts';
 
 /**
- * Returns the first step of a quorum recovery, which makes `lab.node` (the survivor) the only voter. The step compares
- * the dqlite replicas on the nodes' disks. Without `force`, it fails if the recovery would discard acknowledged writes,
- * or the instances and volumes of the `lost` members.
+ * Returns the first step of a quorum recovery, which makes `actionRequest.node` (the survivor) the only voter. The step
+ * compares the dqlite replicas on the nodes' disks. Without `force`, it fails if the recovery would discard
+ * acknowledged writes, or the instances and volumes of `lostNodes`.
  */
-export function checkRecoveryLossesStep(dialect: LxdDialect, lab: NodeActionRequest, lost: readonly string[]): Step {
-  const { node } = lab;
-  const consent = getActionConsent(
-    'recover-quorum',
-    lab,
-    lab.settings.containers === false ? { containers: false } : {},
-  );
-  const database = findDqliteDatabase(lab.view);
+export function checkRecoveryLossesStep(
+  dialect: LxdDialect,
+  actionRequest: NodeActionRequest,
+  lostNodes: readonly string[],
+): Step {
+  const { node } = actionRequest;
+  const settingsToRepeatWithForce = actionRequest.settings.containers === false ? { containers: false } : {};
+  const consent = getActionConsent('recover-quorum', actionRequest, settingsToRepeatWithForce);
+  const database = findDqliteDatabase(actionRequest.view);
   if (database === undefined) throw new LabError('source/silent', 'The members of the database are unknown.');
-  const labNodes = lab.found.nodes.map((container) => container.node);
-  const others = new Set([...lost, ...labNodes.filter((name) => name !== node)]);
+  const labNodes = actionRequest.found.nodes.map((container) => container.node);
+  const otherNodes = new Set([...lostNodes, ...labNodes.filter((name) => name !== node)]);
   // The recovery discards the replica of every other node in favour of the survivor's, and removes the lost nodes.
   const changes = [
-    ...[...others].map((source): GuardedChange => ({ does: 'replace', database, source, survivor: node })),
-    ...lost.map((lostNode): GuardedChange => ({ does: 'remove', node: lostNode })),
+    ...[...otherNodes].map((source): GuardedChange => ({ does: 'replace', database, source, survivor: node })),
+    ...lostNodes.map((lostNode): GuardedChange => ({ does: 'remove', node: lostNode })),
   ];
   return procedureStep('compare', 'Compare the copies of the database', async (operator) => {
-    const comparison = await compareReplicas(operator, dialect, lab);
+    const comparison = await compareReplicas(operator, dialect, actionRequest);
     // A node that has writes which the survivor lacks, and that is not lost.
     const betterSurvivor =
-      typeof comparison === 'string' ? undefined : comparison.nodesAhead.find((name) => !lost.includes(name));
+      typeof comparison === 'string' ? undefined : comparison.nodesAhead.find((name) => !lostNodes.includes(name));
     const advice =
       betterSurvivor === undefined
         ? 'To keep everything, bring back enough members for a majority.'
-        : `${betterSurvivor} has these writes: ${quoteRemedy(lab.request.name, actionRemedy('recover-quorum', betterSurvivor))}.`;
+        : `${betterSurvivor} has these writes: ${quoteRemedy(actionRequest.request.name, actionRemedy('recover-quorum', betterSurvivor))}.`;
     const acceptedLosses = await runGuard(operator, {
       changes,
-      comparer: createComparer(comparison, lab),
+      comparer: createComparer(comparison, actionRequest),
       consent,
       advice,
     });
@@ -60,15 +61,13 @@ export function checkRecoveryLossesStep(dialect: LxdDialect, lab: NodeActionRequ
 }
 
 /**
- * Adapts a finished comparison to the interface that the data-loss guard queries for each node. Only all Raft logs
- * together show which writes were acknowledged, so the logs are compared once instead of pair by pair.
+ * Adapts a finished comparison to the interface that the guard queries for each node. Only all Raft logs together show
+ * which writes were acknowledged, so the logs are compared once instead of pair by pair.
  * @param comparison the result, or the reason why the replicas cannot be compared, which the guard treats as a possible
  *   loss
  */
-function createComparer(comparison: DqliteComparison | string, lab: NodeActionRequest): ReplicaComparer {
+function createComparer(comparison: DqliteComparison | string, actionRequest: NodeActionRequest): ReplicaComparer {
   if (typeof comparison === 'string') return { findMissingWrites: () => Promise.resolve(comparison) };
-  // `nodesAhead` lists the nodes with writes that the survivor lacks, and `missingWrites` describes those writes.
-  // `uncertainNodes` lists the unreadable nodes that may have such writes. `tables` is the content of the database.
   const { nodesAhead, missingWrites, uncertainNodes, tables } = comparison;
   return {
     findMissingWrites: async (_operator, { source, survivor }) => {
@@ -80,7 +79,7 @@ function createComparer(comparison: DqliteComparison | string, lab: NodeActionRe
     findNodeLocalData: async (_operator, node) => {
       const localDataDescription = describeMemberLocalData(
         tables,
-        ({ name, address }) => (findNodeByAddress(lab, address ?? '') ?? name) === node,
+        ({ name, address }) => (findNodeByAddress(actionRequest, address ?? '') ?? name) === node,
       );
       return localDataDescription === null
         ? null
@@ -97,43 +96,44 @@ function createComparer(comparison: DqliteComparison | string, lab: NodeActionRe
 async function compareReplicas(
   operator: Operator,
   { folder }: LxdDialect,
-  lab: NodeActionRequest,
+  actionRequest: NodeActionRequest,
 ): Promise<DqliteComparison | string> {
   const replicas: DqliteReplica[] = [];
-  const unreadable: string[] = [];
-  for (const { node } of lab.found.nodes) {
+  const unreadableNodes: string[] = [];
+  for (const { node } of actionRequest.found.nodes) {
     try {
       const log = readRaftLog((await operator.folder(node, `${folder}/database/global`)) ?? new Map());
-      // An empty folder may have been erased, so it proves nothing about what its server had.
-      if (log.last > 0) replicas.push({ node, log });
+      // Skip an empty log: its folder may have been erased, so it proves nothing about what its server had.
+      const hasEntries = log.last > 0;
+      if (hasEntries) replicas.push({ node, log });
     } catch (error) {
       if (!(error instanceof LabError || error instanceof RangeError)) throw error;
-      unreadable.push(node);
+      unreadableNodes.push(node);
     }
   }
-  const survivor = replicas.find(({ node }) => node === lab.node);
-  const unknownPrefix = `It is not known which writes ${lab.node} lacks`;
-  if (survivor === undefined) return `${unknownPrefix}, because its database cannot be read`;
+  const survivor = replicas.find(({ node }) => node === actionRequest.node);
+  const notKnownSentence = `It is not known which writes ${actionRequest.node} lacks`;
+  if (survivor === undefined) return `${notKnownSentence}, because its database cannot be read`;
   try {
     const others = replicas.filter((replica) => replica !== survivor);
     return compareDqliteReplicas({
       survivor,
       others,
-      unreadable,
-      findNode: (address) => findNodeByAddress(lab, address),
+      unreadable: unreadableNodes,
+      findNode: (address) => findNodeByAddress(actionRequest, address),
     });
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
-    return `${unknownPrefix}, because a copy is damaged (${error.message})`;
+    return `${notKnownSentence}, because a copy is damaged (${error.message})`;
   }
 }
 
 /** Finds the node with this Raft address, by what the replicas report or else by the labels of the containers. */
 function findNodeByAddress({ view, found }: NodeActionRequest, address: string): string | null {
-  const reported = findDqliteDatabase(view)?.replicas.find((replica) => replica.address === address);
-  if (reported !== undefined) return reported.node;
-  const labelled = found.nodes.find((container) =>
+  const reportingReplica = findDqliteDatabase(view)?.replicas.find((replica) => replica.address === address);
+  if (reportingReplica !== undefined) return reportingReplica.node;
+  const labelledContainer = found.nodes.find((container) =>
     [...getLabelledAddresses(container).values()].includes(parseRaftHost(address)),
   );
-  return labelled?.node ?? null;
+  return labelledContainer?.node ?? null;
 }

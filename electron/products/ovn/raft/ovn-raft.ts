@@ -101,7 +101,8 @@ const describeClients = (request: LabRequest): OvsdbClients => ({
 const canary: CanarySpec = {
   database: northbound.id,
   getObservedSettings: ({ electionTimer }) => (electionTimer === null ? {} : { electionTimer }),
-  client: (from) => createNorthboundClient(from, describeClients(from.request).getTls(from.node)),
+  client: (clientContext) =>
+    createNorthboundClient(clientContext, describeClients(clientContext.request).getTls(clientContext.node)),
   workloads: ovnDrillWorkloads,
   killServer: (node) => ({ node, words: ['pkill', '-KILL', '-F', '/var/run/ovn/ovnnb_db.pid'] }),
 };
@@ -121,7 +122,7 @@ export const ovnRaft = defineRecipe({
   deploy: planOvnRaftDeploy,
   addMember: planOvnRaftAddNode,
   removeMember: planOvnRaftRemoveNode,
-  actions: [addWorkloadAction(''), renewOvnCertificateAction, ovnRaftRecoverAction],
+  actions: [addWorkloadAction(/* programPrefix */ ''), renewOvnCertificateAction, ovnRaftRecoverAction],
   versions: ovnRaftVersions,
   disk: ovsdbDisk('/var/lib/ovn'),
   troubles: ovnRaftTroubles,

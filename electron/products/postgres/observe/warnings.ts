@@ -26,17 +26,17 @@ const debounceMs = { role: 500, connection: 6000 };
  * replicate, and problems of individual servers.
  */
 export function buildPostgresWarnings(facts: PostgresWarningFacts, hasPersisted: HasPersisted): readonly Warning[] {
-  return [...roleWarnings(facts, hasPersisted), ...buildServerWarnings(facts, hasPersisted)];
+  return [...buildRoleWarnings(facts, hasPersisted), ...buildServerWarnings(facts, hasPersisted)];
 }
 
 /**
  * Returns the warnings about the roles of the servers. The cases, in order, are: a split brain, a primary that hangs, a
  * working primary whose standbys may not replicate, and no primary.
  */
-function roleWarnings(facts: PostgresWarningFacts, hasPersisted: HasPersisted): readonly Warning[] {
+function buildRoleWarnings(facts: PostgresWarningFacts, hasPersisted: HasPersisted): readonly Warning[] {
   const { database } = facts;
   const quorum = getQuorum(database);
-  if (quorum.state === 'split') return splitBrainWarnings(facts, quorum, hasPersisted);
+  if (quorum.state === 'split') return buildSplitBrainWarnings(facts, quorum, hasPersisted);
   const hungServer = facts.servers.find(
     ({ isStalled, answers, refusal }) => isStalled === true && !answers && refusal === null,
   );
@@ -44,44 +44,45 @@ function roleWarnings(facts: PostgresWarningFacts, hasPersisted: HasPersisted): 
     quorum.state === 'unknown' &&
     hungServer !== undefined &&
     findReplica(database, hungServer.node.name)?.leads === true;
-  if (isPrimaryHung) return [hangingPrimaryWarning(hungServer.node.name, facts)];
+  if (isPrimaryHung) return [buildHungPrimaryWarning(hungServer.node.name, facts)];
   if (quorum.state !== 'no-leader')
-    return database.replicas.flatMap((one) => notReplicatingWarnings(one, facts, hasPersisted));
+    return database.replicas.flatMap((one) => buildStandbyWarnings(one, facts, hasPersisted));
   const blockedReplicas = database.replicas.filter(({ impaired }) => impaired?.cause === 'blocked');
   return [
-    ...noPrimaryWarnings(facts, quorum, hasPersisted),
+    ...buildNoPrimaryWarnings(facts, quorum, hasPersisted),
     ...listImpairmentWarnings({ ...database, replicas: blockedReplicas }),
   ];
 }
 
 /** Warns of several primaries, and advises keeping the one on the newest timeline. */
-function splitBrainWarnings(
+function buildSplitBrainWarnings(
   { lab, database }: PostgresWarningFacts,
   quorum: Quorum,
   hasPersisted: HasPersisted,
 ): readonly Warning[] {
   const { leaders } = quorum;
-  const { id, short, replicas } = database;
+  const { id, short: databaseName, replicas } = database;
   if (!hasPersisted('split', debounceMs.role)) return [];
   const getTimeline = (node: string) => replicas.find((one) => one.node === node)?.term ?? 0;
   const [newestPrimary = '', ...olderPrimaries] = leaders.toSorted((a, b) => getTimeline(b) - getTimeline(a));
   const rejoinRemedy = actionRemedy('rejoin', olderPrimaries[0]);
-  const isCut = replicas.some(({ node, cut }) => cut === true && leaders.includes(node));
-  const waitingNote = describeBlockedCommits(quorum);
-  const acceptClause = waitingNote === null ? `, and ${leaders.length === 2 ? 'both' : 'all'} accept writes` : '';
+  const isAnyPrimaryCut = replicas.some(({ node, cut }) => cut === true && leaders.includes(node));
+  const blockedCommitsNote = describeBlockedCommits(quorum);
+  const acceptClause =
+    blockedCommitsNote === null ? `, and ${leaders.length === 2 ? 'both' : 'all'} accept writes` : '';
   const timelines = leaders.map((node) => `${node} on timeline ${getTimeline(node)}`);
   return [
     {
       code: 'database/split',
-      message: `${short} is split: ${formatList(leaders)} are primaries${acceptClause} (${formatList(timelines)}).${waitingNote === null ? '' : ` ${waitingNote}.`}`,
-      fix: `${isCut ? 'Reconnect them. Then keep' : 'Keep'} ${newestPrimary}, which was promoted last: ${quoteRemedy(lab, rejoinRemedy)}. If ${olderPrimaries[0] ?? ''} has writes of its own, this counts them and changes nothing.`,
-      remedies: isCut ? [] : [rejoinRemedy],
+      message: `${databaseName} is split: ${formatList(leaders)} are primaries${acceptClause} (${formatList(timelines)}).${blockedCommitsNote === null ? '' : ` ${blockedCommitsNote}.`}`,
+      fix: `${isAnyPrimaryCut ? 'Reconnect them. Then keep' : 'Keep'} ${newestPrimary}, which was promoted last: ${quoteRemedy(lab, rejoinRemedy)}. If ${olderPrimaries[0] ?? ''} has writes of its own, this counts them and changes nothing.`,
+      remedies: isAnyPrimaryCut ? [] : [rejoinRemedy],
       database: id,
     },
   ];
 }
 
-function hangingPrimaryWarning(node: string, { lab, database, servers }: PostgresWarningFacts): Warning {
+function buildHungPrimaryWarning(node: string, { lab, database, servers }: PostgresWarningFacts): Warning {
   const promoteRemedy = adviseOnPostgresFailover(lab, database, servers).remedies?.find(
     (one) => one.do === 'action' && one.action === 'promote',
   );
@@ -102,79 +103,75 @@ function hangingPrimaryWarning(node: string, { lab, database, servers }: Postgre
   };
 }
 
-/**
- * Warns that no primary accepts writes. The quorum's `leaders` can only hold a primary that is cut off here, and
- * `voting` holds the servers that work.
- */
-function noPrimaryWarnings(
+/** Warns that no primary accepts writes. */
+function buildNoPrimaryWarnings(
   { lab, database, servers }: PostgresWarningFacts,
-  { leaders, voting }: Quorum,
+  { leaders: cutOffPrimaries, voting: workingServers }: Quorum,
   hasPersisted: HasPersisted,
 ): readonly Warning[] {
-  const { id, short, replicas } = database;
-  const standbys = voting.filter((node) => !leaders.includes(node));
+  const { id, short: databaseName, replicas } = database;
+  const standbys = workingServers.filter((node) => !cutOffPrimaries.includes(node));
   if (!hasPersisted('none', debounceMs.role)) return [];
-  const [cutOffPrimary] = leaders;
+  const [cutOffPrimary] = cutOffPrimaries;
   const [firstStandby] = standbys;
-  const stopped = replicas.filter(({ kind }) => kind === 'stopped').map(({ node }) => node);
-  const why =
+  const stoppedNodes = replicas.filter(({ kind }) => kind === 'stopped').map(({ node }) => node);
+  const causeSentence =
     cutOffPrimary !== undefined
-      ? `${cutOffPrimary} is the primary of ${short}, but is cut off, so writes from other nodes fail.`
-      : `${short} has no primary, so writes fail.`;
+      ? `${cutOffPrimary} is the primary of ${databaseName}, but is cut off, so writes from other nodes fail.`
+      : `${databaseName} has no primary, so writes fail.`;
   const serversNote =
     firstStandby === undefined
-      ? `Its ${plural(stopped.length, 'server', 'servers')} on ${formatList(stopped)} ${plural(stopped.length, 'is', 'are')} stopped.`
+      ? `Its ${plural(stoppedNodes.length, 'server', 'servers')} on ${formatList(stoppedNodes)} ${plural(stoppedNodes.length, 'is', 'are')} stopped.`
       : `The ${plural(standbys.length, 'standby', 'standbys')} on ${formatList(standbys)} can only be read.`;
   const advice = adviseOnPostgresFailover(lab, database, servers);
-  // Mark the warning as `unfinished` if no stopped server has ever run: `initdb` leaves data without a server for a
-  // moment.
-  const hasNoServerRun =
-    firstStandby === undefined &&
-    servers.every(({ absence, stop }) => absence !== 'stopped' || stop?.neverRan !== false);
+  // While the lab is being set up, `initdb` briefly leaves data without a server. The warning is then marked as
+  // `unfinished`.
+  const hasStoppedServerEverRun = servers.some(
+    ({ absence, stop }) => absence === 'stopped' && stop?.neverRan === false,
+  );
+  const isBeingSetUp = firstStandby === undefined && !hasStoppedServerEverRun;
   return [
     {
       code: 'database/no-active',
-      message: `${why} ${serversNote}`,
+      message: `${causeSentence} ${serversNote}`,
       ...advice,
       database: id,
-      ...(hasNoServerRun ? { unfinished: true } : {}),
+      ...(isBeingSetUp ? { unfinished: true } : {}),
     },
   ];
 }
 
 /**
- * Returns the warnings about one standby. The cases, in order, are: its replay is paused; it cannot take over (it is
- * `impaired`) or it works; it does not replicate (`outOfSync`).
+ * Returns the warnings about one standby: that its replay is paused, that it is impaired, or that it does not
+ * replicate.
  */
-function notReplicatingWarnings(
+function buildStandbyWarnings(
   replica: Replica,
   { lab, database, servers }: PostgresWarningFacts,
   hasPersisted: HasPersisted,
 ): readonly Warning[] {
   const replication = getReplicationStatus(replica, database);
   const { node, impaired } = replica;
-  if (
-    replica.answers &&
-    replica.sync?.paused === true &&
-    impaired === undefined &&
-    replication?.state !== 'outOfSync'
-  ) {
+  const isOutOfSync = replication?.state === 'outOfSync';
+  const isOnlyPaused = replica.answers && replica.sync?.paused === true && impaired === undefined && !isOutOfSync;
+  if (isOnlyPaused) {
     const message = `The standby on ${node} receives the writes, but its replay is paused.`;
     const advice = adviseShellCommand('Resume it', node, formatPsqlCommand('SELECT pg_wal_replay_resume()'));
     return [{ code: 'replica/paused', message, ...advice, node, database: database.id }];
   }
-  if (impaired?.cause === 'blocked' || replication?.state !== 'outOfSync')
+  if (impaired?.cause === 'blocked' || !isOutOfSync)
     return listImpairmentWarnings({ ...database, replicas: [replica] });
   // A source that only refuses new sessions keeps sending WAL, and has its own warning.
   const source = servers.find((one) => one.node.name === replica.sync?.node);
-  if (source?.refusal != null && replica.sync?.connected === true) return [];
+  const sourceRefusesNewSessions = source?.refusal != null;
+  if (sourceRefusesNewSessions && replica.sync?.connected === true) return [];
   if (!hasPersisted(node, debounceMs.connection)) return [];
   const advice = adviseOnStandby(lab, replica, database, servers);
-  const status = replica.status === null ? '' : ` It reports \`${replica.status}\`.`;
+  const statusNote = replica.status === null ? '' : ` It reports \`${replica.status}\`.`;
   return [
     {
       code: 'replica/not-in-sync',
-      message: `The standby on ${node} does not replicate: ${replication.why}.${advice.quote === undefined ? status : ''}`,
+      message: `The standby on ${node} does not replicate: ${replication.why}.${advice.quote === undefined ? statusNote : ''}`,
       ...advice,
       node,
       database: database.id,

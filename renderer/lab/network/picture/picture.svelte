@@ -128,7 +128,7 @@
     if (target === undefined) return;
     lastFocusedKey = target.key;
     lab.selectObject(target.ids[0]);
-    camera.reveal(target.bounds, /* isPortRow */ false);
+    camera.reveal(target.bounds, /* needsRows */ false);
     void tick().then(() => element?.querySelector<SVGElement>('rect[tabindex="0"]')?.focus({ preventScroll: true }));
   }
 

@@ -5,16 +5,13 @@ import type { SourceOptions } from '../../../../core/observers/observed-lab.ts';
 import { PolledSource } from '../../../../core/observers/polled-source.ts';
 import { parseShowStat, type BackendStat, type ServerStat } from './show-stat.ts';
 
-/** The interval between two polls, the shorter interval while a backend has no server, and the timeout of a poll. */
+/** Polls come faster while HAProxy does not respond, or a backend has no server that is UP. */
 const timingMs = { usual: 1000, withoutServer: 250, timeout: 2000 };
 
 /** The path of the `stats socket` in HAProxy's configuration. */
 export const statsSocket = '/var/lib/haproxy/stats.sock';
 
-/**
- * A server, with the time since which it has been UP or DOWN. That time is stabilised: HAProxy reports an age in whole
- * seconds, which would give a slightly different time in each response.
- */
+/** A server, with the time at which it last went UP or DOWN. */
 export interface WatchedServer extends ServerStat {
   readonly since: Millis | null;
 }
@@ -29,7 +26,7 @@ export interface WatchedBackend extends BackendStat {
  */
 export class BalancerSource extends PolledSource {
   #backends: readonly WatchedBackend[] = [];
-  #absent = false;
+  #isHaproxyStopped = false;
 
   constructor(private readonly options: SourceOptions) {
     super(options.now);
@@ -43,12 +40,12 @@ export class BalancerSource extends PolledSource {
 
   /** Whether the node responds, but HAProxy does not run on it. */
   get absent(): boolean {
-    return this.#absent;
+    return this.#isHaproxyStopped;
   }
 
   /** Whether HAProxy has not responded for a while, but may only be slow. */
   get late(): boolean {
-    return !this.#absent && this.mayBeSlow;
+    return !this.#isHaproxyStopped && this.mayBeSlow;
   }
 
   override get settled(): boolean {
@@ -57,11 +54,11 @@ export class BalancerSource extends PolledSource {
 
   protected async pollOnce(): Promise<void> {
     const { sockets, node, now } = this.options;
-    const onAbsent = () => (this.#absent = true);
+    const onAbsent = () => (this.#isHaproxyStopped = true);
     try {
       const request = { node, socket: statsSocket, line: 'show stat', timeout: timingMs.timeout, onAbsent };
-      this.#backends = withSince(parseShowStat(await querySocket(sockets, request)), this.#backends, now());
-      this.#absent = false;
+      this.#backends = addChangeTimes(parseShowStat(await querySocket(sockets, request)), this.#backends, now());
+      this.#isHaproxyStopped = false;
       this.recordResponse();
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
@@ -80,10 +77,11 @@ export class BalancerSource extends PolledSource {
 }
 
 /**
- * Adds to each server the time at which it last went up or down. The time from the previous poll is kept if the new one
- * differs by less than two seconds, since such a difference comes from rounding and slow responses.
+ * Adds to each server the time at which it last went up or down. HAProxy reports an age in whole seconds, which gives a
+ * slightly different time in each response. So the previous poll's time is reused if the new one is within two seconds
+ * of it.
  */
-function withSince(
+function addChangeTimes(
   backends: readonly BackendStat[],
   previousBackends: readonly WatchedBackend[],
   now: Millis,
@@ -91,11 +89,12 @@ function withSince(
   return backends.map((backend) => ({
     ...backend,
     servers: backend.servers.map((server) => {
-      const since = server.lastChange === null ? null : now - server.lastChange * 1000;
-      const earlierServers = previousBackends.find(({ name }) => name === backend.name)?.servers;
-      const earlierSince = earlierServers?.find(({ name }) => name === server.name)?.since ?? null;
-      const isSameChange = since !== null && earlierSince !== null && Math.abs(since - earlierSince) < 2000;
-      return { ...server, since: isSameChange ? earlierSince : since };
+      const changedAt = server.lastChange === null ? null : now - server.lastChange * 1000;
+      const previousServers = previousBackends.find(({ name }) => name === backend.name)?.servers;
+      const previousChangedAt = previousServers?.find(({ name }) => name === server.name)?.since ?? null;
+      const isSameChange =
+        changedAt !== null && previousChangedAt !== null && Math.abs(changedAt - previousChangedAt) < 2000;
+      return { ...server, since: isSameChange ? previousChangedAt : changedAt };
     }),
   }));
 }
