@@ -23,7 +23,7 @@ const commonOptions = {
  * The options for an ES module. Its banner defines `require` and `__dirname` for the CommonJS packages in the bundle.
  * @type {import('esbuild').BuildOptions}
  */
-const moduleOptions = {
+const esModuleOptions = {
   ...commonOptions,
   format: 'esm',
   banner: {
@@ -32,14 +32,15 @@ const moduleOptions = {
 };
 
 /** The options for a CommonJS script. @type {import('esbuild').BuildOptions} */
-const scriptOptions = { ...commonOptions, format: 'cjs', outExtension: { '.js': '.cjs' } };
+const commonJsOptions = { ...commonOptions, format: 'cjs', outExtension: { '.js': '.cjs' } };
 
 /**
- * Options that reduce start-up time and memory, for the bundles that users wait for or that run all day: V8 reads the
- * whole source and keeps it in memory. Identifiers are not minified, so that stack traces stay readable.
+ * Options that reduce start-up time and memory, for the bundles that users wait for or that run all day. Smaller is
+ * better, because V8 reads the whole source and keeps it in memory. Identifiers are not minified, so that stack traces
+ * stay readable.
  * @type {import('esbuild').BuildOptions}
  */
-const leanOptions = {
+const fastStartOptions = {
   minifyWhitespace: true,
   minifySyntax: true,
   lineLimit: 160,
@@ -50,48 +51,48 @@ const leanOptions = {
 export async function bundleBackend() {
   await Promise.all([
     build({
-      ...moduleOptions,
+      ...esModuleOptions,
       entryPoints: {
         job: 'electron/job.ts',
         prepare: 'electron/prepare.ts',
         backend: 'electron/desktop/backend.ts',
       },
-      ...leanOptions,
+      ...fastStartOptions,
     }),
-    // These are single files without lazily loaded packages, because the process that owns the virtual machines
-    // outlives the installed version that started it.
+    // These two bundles load no packages lazily. The owner process of the virtual machines can outlive the installed
+    // version that started it, so it must not depend on other files.
     build({
-      ...moduleOptions,
+      ...esModuleOptions,
       entryPoints: { 'vm-owner': 'electron/engines/vm/owner/main.ts', main: 'electron/desktop/main.ts' },
       plugins: [leanDockerode],
     }),
     // The command line is CommonJS, because Node 20 can only cache the compiled code of a script, not of an ES module.
     build({
-      ...scriptOptions,
+      ...commonJsOptions,
       entryPoints: { cli: 'electron/cli/main.ts' },
       supported: { 'dynamic-import': false },
       define: { 'import.meta.dirname': '__dirname' },
       logOverride: { 'empty-import-meta': 'error' },
-      ...leanOptions,
+      ...fastStartOptions,
     }),
-    // The small entry points that start the command line and the web server.
+    // The small launchers of the command line (`cli.js`, as opposed to `cli.cjs` above) and of the web server.
     build({
-      ...moduleOptions,
+      ...esModuleOptions,
       entryPoints: { cli: 'electron/cli.ts', serve: 'electron/serve.ts' },
       plugins: [lazyModules],
     }),
     // A sandboxed preload script cannot be an ES module.
-    build({ ...scriptOptions, entryPoints: { preload: 'electron/desktop/preload.ts' } }),
+    build({ ...commonJsOptions, entryPoints: { preload: 'electron/desktop/preload.ts' } }),
     // The packages that the plugin `lazyModules` leaves out of the bundles above, and loads on first use.
-    ...Object.keys(lazyPackages).map((name) =>
+    ...Object.keys(lazyPackages).map((bundleName) =>
       build({
         ...commonOptions,
         format: 'cjs',
-        stdin: { contents: packageEntry(name), resolveDir: root },
+        stdin: { contents: packageEntry(bundleName), resolveDir: root },
         // Without `navigator`, which Node only has from version 21, pg loads all of `fetch` to detect its runtime.
-        ...(name === 'pg' && { define: { navigator: '{"userAgent":"Node.js"}' } }),
+        ...(bundleName === 'pg' && { define: { navigator: '{"userAgent":"Node.js"}' } }),
         outdir: undefined,
-        outfile: `dist/packages/${name}.cjs`,
+        outfile: `dist/packages/${bundleName}.cjs`,
       }),
     ),
   ]);

@@ -13,7 +13,10 @@ export interface PaletteAction {
   readonly lab?: string;
   /** Set if the entry changes its lab. It is then never the default selection while another lab is open. */
   readonly changesLab?: true;
-  /** Set if the entry is one of hundreds. It is then only listed in search results, and after all other entries. */
+  /**
+   * Set if the entry is one of hundreds of its kind. It is then only listed in search results, and after all other
+   * entries.
+   */
   readonly lookUp?: true;
   /** Set if the entry only opens something to read. Other entries that match the same search rank higher. */
   readonly isReadOnly?: true;
@@ -25,8 +28,8 @@ export interface PaletteAction {
 }
 
 /**
- * The registry of the command palette's entries. Each screen registers its own while it is shown, as a function that is
- * called each time the palette needs them.
+ * The registry of the command palette's entries. While a screen is shown, it registers a source: a function that lists
+ * its entries each time the palette needs them.
  */
 export class PaletteActions {
   readonly #sources = new SvelteSet<() => readonly PaletteAction[]>();
@@ -37,26 +40,26 @@ export class PaletteActions {
    * @param lab the lab that all of them are about
    */
   offer(source: () => readonly PaletteAction[], lab?: string): () => void {
-    const entries = lab === undefined ? source : () => source().map((action) => ({ ...action, lab }));
-    this.#sources.add(entries);
-    return () => this.#sources.delete(entries);
+    const sourceWithLab = lab === undefined ? source : () => source().map((action) => ({ ...action, lab }));
+    this.#sources.add(sourceWithLab);
+    return () => this.#sources.delete(sourceWithLab);
   }
 
   get all(): readonly PaletteAction[] {
     return [...this.#sources].flatMap((source) => source());
   }
 
-  /** Requests an action of a screen that is still being opened. It runs as soon as the screen registers it. */
+  /** Requests an entry of a screen that is still being opened. The entry runs as soon as the screen registers it. */
   request(id: string): void {
     this.#requestedId = id;
   }
 
-  /** The requested action, once a screen has registered it. `app.svelte` runs it. Reactive. */
+  /** The requested entry, once a screen has registered it. `app.svelte` runs it. Reactive. */
   get requested(): PaletteAction | undefined {
     return this.#requestedId === null ? undefined : this.all.find((action) => action.id === this.#requestedId);
   }
 
-  /** Clears the requested action, after it has been run. */
+  /** Clears the requested entry, after it has been run. */
   clearRequested(): void {
     this.#requestedId = null;
   }

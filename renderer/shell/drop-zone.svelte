@@ -21,14 +21,18 @@
   let { onLabFile }: Props = $props();
   const shell = getShell();
   let isDraggingOver = $state(false);
-  /**
-   * The props of the load dialog while it is open. `canAdd` says whether the recipe can add to the lab's data instead
-   * of replacing it.
-   */
-  let pendingLoad = $state.raw<{ lab: string; sources: readonly DataSource[]; canAdd: boolean } | null>(null);
-  const lab = $derived(shell.router.route.page === 'lab' ? shell.router.route.lab : null);
-  const recipe = $derived(lab === null ? undefined : shell.stores.recipe(shell.stores.lab(lab)?.recipe ?? ''));
-  const hintInLab = $derived(recipe?.loadsData === true ? words.data.drop : words.files.dropInLab);
+  /** The props of the load dialog while it is open. */
+  let pendingLoad = $state.raw<{
+    lab: string;
+    sources: readonly DataSource[];
+    /** Whether the recipe can add to the lab's data instead of replacing it. */
+    canAdd: boolean;
+  } | null>(null);
+  const openLabName = $derived(shell.router.route.page === 'lab' ? shell.router.route.lab : null);
+  const openLabRecipe = $derived(
+    openLabName === null ? undefined : shell.stores.recipe(shell.stores.lab(openLabName)?.recipe ?? ''),
+  );
+  const hintInLab = $derived(openLabRecipe?.loadsData === true ? words.data.drop : words.files.dropInLab);
 
   /**
    * Takes over a drag event that carries files, and returns true. Returns false if the event carries no files, or if a
@@ -41,7 +45,7 @@
     return true;
   }
 
-  function ondrop(event: DragEvent): void {
+  function handleDrop(event: DragEvent): void {
     isDraggingOver = false;
     if (!claimFileDrag(event) || event.dataTransfer === null) return;
     void shell.attempt(
@@ -49,12 +53,11 @@
     );
   }
 
-  // Reviews a dropped folder as a recipe, or offers to load it into the open lab as data.
-  // The data of a drop can only be read during its event, so this function and `openFile` read it before their first
-  // `await`.
+  // Reviews a dropped folder as a recipe, or offers to load it into the open lab as data. A drop's files are only
+  // accessible during its event, so this function and `openFile` read them before their first `await`.
   async function openFolder(drop: DataTransfer): Promise<void> {
     const [folder] = drop.files;
-    if (lab === null || !mayLoadData(recipe))
+    if (openLabName === null || !mayLoadData(openLabRecipe))
       return openDroppedRecipe(shell, folder, () => listDroppedFiles(drop, isIgnoredRecipeFile));
     const droppedEntries = await listDroppedFiles(drop, isIgnoredRecipeFile);
     // A recipe has its `recipe.yaml` directly in the dropped folder, at a path such as `nats/recipe.yaml`.
@@ -71,25 +74,25 @@
     if (isWalkthroughFile(firstFile))
       await openWalkthrough(shell, (await readDroppedFile(drop)) ?? { file: firstFile, handle: null });
     else if (isRecipeFile(firstFile)) openRecipeFile(shell, firstFile);
-    else if (lab !== null && isDataFile(firstFile, recipe))
+    else if (openLabName !== null && isDataFile(firstFile, openLabRecipe))
       await askToLoad(await listDroppedFiles(drop, isIgnoredRecipeFile));
     else onLabFile(firstFile);
   }
 
   /** Opens the dialog that asks whether to load the dropped files into the open lab. */
   async function askToLoad(droppedEntries: readonly PickedEntry[]): Promise<void> {
-    const labName = lab;
+    const labName = openLabName;
     if (labName === null) return;
-    // A recipe folder that was deployed but never added is not in the list of recipes. In that case, request the lab's
-    // own recipe.
-    const card = recipe ?? (await shell.client.call('lab.recipe', { lab: labName })).card;
-    pendingLoad = { lab: labName, sources: buildDataSources(droppedEntries), canAdd: card?.addsData === true };
+    // The list of recipes lacks a recipe folder that was deployed but never added. In that case, ask the backend for
+    // the lab's recipe.
+    const labRecipe = openLabRecipe ?? (await shell.client.call('lab.recipe', { lab: labName })).card;
+    pendingLoad = { lab: labName, sources: buildDataSources(droppedEntries), canAdd: labRecipe?.addsData === true };
   }
 </script>
 
 <svelte:window
   ondragover={(event) => (isDraggingOver = claimFileDrag(event))}
-  {ondrop}
+  ondrop={handleDrop}
   ondragleave={(event) => {
     // The pointer left the window, not only an element.
     if (event.relatedTarget === null) isDraggingOver = false;
@@ -100,8 +103,8 @@
   {#if pendingLoad !== null}<LoadDialog {...pendingLoad} onClose={() => (pendingLoad = null)} />{/if}
 {/key}
 
-{#if isDraggingOver}<div class="zone" class:clear={lab !== null} aria-hidden="true">
-    <p>{lab === null ? words.files.drop : hintInLab}</p>
+{#if isDraggingOver}<div class="zone" class:clear={openLabName !== null} aria-hidden="true">
+    <p>{openLabName === null ? words.files.drop : hintInLab}</p>
   </div>{/if}
 
 <style>

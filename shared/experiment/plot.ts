@@ -1,11 +1,21 @@
 import type { ExperimentView, FaultSpan, WritePoint } from '../model/experiment.ts';
 
-/**
- * A lane is the horizontal band with one client's writes.
- * `left`: the margin for the latency labels. `head`: the row with a lane's name. `stale`: the row with its stale reads.
- * `gap`: the space between lanes. `fault`: the row with one fault's title. `foot`: the time axis.
- */
-const sizesPx = { left: 52, right: 12, head: 20, lane: 76, stale: 10, gap: 10, fault: 18, foot: 22 } as const;
+/** The sizes of the plot's parts. A lane is the horizontal band with one client's writes, each drawn as a dot. */
+const sizesPx = {
+  /** The left margin, which holds the latency labels. */
+  left: 52,
+  right: 12,
+  /** The row with a lane's name. */
+  head: 20,
+  lane: 76,
+  /** The row with a lane's stale reads. */
+  stale: 10,
+  /** The space between lanes. */
+  gap: 10,
+  /** The row with a fault's title. */
+  fault: 18,
+  foot: 22,
+} as const;
 
 /** The latencies at the bottom and at the top of a lane. The scale is logarithmic. */
 const latencyRangeMs = { least: 1, most: 10_000 } as const;
@@ -24,8 +34,9 @@ interface HorizontalSpan {
 /** The writes and stale reads of one client. */
 export interface PlotLane {
   readonly node: string;
-  /** The baseline of its name, and the edges of the area with its dots. */
+  /** The baseline of the lane's name. */
   readonly titleY: number;
+  /** The edges of the area with the dots. */
   readonly top: number;
   readonly bottom: number;
   readonly ticks: readonly { readonly y: number; readonly label: string }[];
@@ -47,17 +58,15 @@ export interface ExperimentPlot {
   readonly top: number;
   readonly bottom: number;
   readonly lanes: readonly PlotLane[];
-  /**
-   * Each fault is shaded from `y`, the top of the row with its title, down to `bottom`. `label` is the start of the
-   * title's baseline.
-   */
+  /** Each fault is shaded from `y`, the top of the row with its title, down to the plot's `bottom`. */
   readonly faults: readonly (HorizontalSpan &
     Pick<FaultSpan, 'kind' | 'title'> & {
       readonly y: number;
+      /** The start of the title's baseline. */
       readonly label: { x: number; y: number };
       /**
-       * The part during which the fault was certainly in effect, which is shaded darker. Before that, its commands were
-       * running.
+       * The part during which the fault was certainly in effect, which is shaded darker. Before that, the commands that
+       * inject it were still running.
        */
       readonly certain: HorizontalSpan;
     })[];
@@ -66,37 +75,37 @@ export interface ExperimentPlot {
   readonly ticks: readonly { readonly x: number; readonly y: number; readonly label: string }[];
 }
 
-type Plotted = Pick<ExperimentView, 'duration' | 'clients' | 'points' | 'stale' | 'faults' | 'gaps'>;
+type PlottedExperiment = Pick<ExperimentView, 'duration' | 'clients' | 'points' | 'stale' | 'faults' | 'gaps'>;
 
 /**
  * Lays out the plot of an experiment.
  * @param width in pixels
  * @param minDurationMs the shortest time axis, so that the scale does not change all the time while an experiment runs
  */
-export function layOutPlot(view: Plotted, width: number, minDurationMs = 1000): ExperimentPlot {
+export function layOutPlot(view: PlottedExperiment, width: number, minDurationMs = 1000): ExperimentPlot {
   const [left, right] = [sizesPx.left, width - sizesPx.right];
   const endMs = Math.max(view.duration, minDurationMs);
   const toX = (ms: number) => roundPixels(left + (Math.min(Math.max(ms, 0), endMs) / endMs) * (right - left));
   const toSpan = (from: number, to: number) => ({ x: toX(from), width: Math.max(1, roundPixels(toX(to) - toX(from))) });
   // The titles of the faults are stacked in rows above the lanes. This is the x at which each row's last title ends.
-  const rowEnds: number[] = [];
+  const titleRowEndXs: number[] = [];
   const [titleIndentPx, titleGapPx, titleBaselinePx] = [4, 8, 13];
-  // Faults that began after the last write are only in the table.
-  const shown = view.faults.filter(({ from }) => from <= view.duration);
-  const faults = shown.map(({ kind, title, from, inPlace, to }) => {
+  // Faults that began after the last write are not drawn.
+  const drawnFaults = view.faults.filter(({ from }) => from <= view.duration);
+  const faults = drawnFaults.map(({ kind, title, from, inPlace: injectedAt, to }) => {
     const titleWidth = title.length * characterWidthPx;
     const titleX = Math.max(0, Math.min(toX(from) + titleIndentPx, width - titleWidth));
     // Put each title into the first row in which it does not overlap another title, or else into a new row.
-    const freeRow = rowEnds.findIndex((rowEnd) => rowEnd + titleGapPx <= titleX);
-    const row = freeRow < 0 ? rowEnds.length : freeRow;
-    rowEnds[row] = titleX + titleWidth;
+    const freeRow = titleRowEndXs.findIndex((rowEnd) => rowEnd + titleGapPx <= titleX);
+    const row = freeRow < 0 ? titleRowEndXs.length : freeRow;
+    titleRowEndXs[row] = titleX + titleWidth;
     const y = row * sizesPx.fault;
-    const until = to ?? view.duration;
-    // `inPlace` is when the fault's last command had returned. An action counts as in effect from its start.
-    const certainFrom = kind === 'action' ? from : Math.min(inPlace ?? until, until);
-    const certain = toSpan(certainFrom, until);
+    const faultEnd = to ?? view.duration;
+    // An action counts as in effect from its start, and any other fault once its last command has returned.
+    const certainFrom = kind === 'action' ? from : Math.min(injectedAt ?? faultEnd, faultEnd);
+    const certain = toSpan(certainFrom, faultEnd);
     return {
-      ...toSpan(from, until),
+      ...toSpan(from, faultEnd),
       certain,
       kind,
       title,
@@ -104,24 +113,24 @@ export function layOutPlot(view: Plotted, width: number, minDurationMs = 1000): 
       label: { x: roundPixels(titleX), y: y + titleBaselinePx },
     };
   });
-  const top = rowEnds.length * sizesPx.fault;
+  const top = titleRowEndXs.length * sizesPx.fault;
   const laneHeight = sizesPx.head + sizesPx.lane + sizesPx.stale + sizesPx.gap;
   const lanes = view.clients.map(({ node }, index) => layOutLane(view, node, top + index * laneHeight, toX));
   const bottom = top + lanes.length * laneHeight;
   const minTickSpacingPx = 64;
-  const stepMs = chooseTickIntervalMs(endMs, (right - left) / minTickSpacingPx);
-  const ticks = Array.from({ length: Math.floor(endMs / stepMs) + 1 }, (_, index) => ({
-    x: toX(index * stepMs),
+  const tickIntervalMs = chooseTickIntervalMs(endMs, (right - left) / minTickSpacingPx);
+  const ticks = Array.from({ length: Math.floor(endMs / tickIntervalMs) + 1 }, (_, index) => ({
+    x: toX(index * tickIntervalMs),
     y: bottom + 17,
-    label: `${(index * stepMs) / 1000} s`,
+    label: `${(index * tickIntervalMs) / 1000} s`,
   }));
   const gaps = view.gaps.map(({ from, to }) => toSpan(from, to));
   return { width, height: bottom + sizesPx.foot, left, right, top, bottom, lanes, faults, gaps, ticks };
 }
 
-/** Lays out the lane of the client on `node`. `start` is the y of the lane's upper edge. */
-function layOutLane(view: Plotted, node: string, start: number, toX: (ms: number) => number): PlotLane {
-  const top = start + sizesPx.head;
+/** Lays out the lane of the client on `node`. */
+function layOutLane(view: PlottedExperiment, node: string, laneTopY: number, toX: (ms: number) => number): PlotLane {
+  const top = laneTopY + sizesPx.head;
   const bottom = top + sizesPx.lane;
   const { least, most } = latencyRangeMs;
   const toY = (latencyMs: number) => {
@@ -144,7 +153,10 @@ function layOutLane(view: Plotted, node: string, start: number, toX: (ms: number
     dots: drawingOrder.flatMap((result) =>
       nodePoints
         .filter((point) => point.result === result)
-        .map((point) => ({ ...point, x: toX(point.ms), y: toY(point.took) })),
+        .map((point) => {
+          const { ms: sentAtMs, took: latencyMs } = point;
+          return { ...point, x: toX(sentAtMs), y: toY(latencyMs) };
+        }),
     ),
     stale: view.stale
       .filter((read) => read.node === node)

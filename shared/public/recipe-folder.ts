@@ -1,13 +1,15 @@
 /** One version of a recipe that is a folder. */
 export interface RecipeVersion {
-  /** The SHA-256 of its files. */
+  /** The SHA-256 of the folder's files. */
   readonly hash: string;
   /**
-   * `shipped` with Quorate, `added` to the list, read from a `folder` without being added, or only known from a `lab`
-   * or snapshot.
+   * Where the version comes from. `shipped`: it is part of Quorate. `added`: the user has added it to the list of
+   * recipes. `folder`: it was read from a folder without being added. `lab`: it is only known from a lab or snapshot.
    */
   readonly origin: 'shipped' | 'added' | 'folder' | 'lab';
-  /** The absolute path that it was read from. Missing if it is shipped, was uploaded, or that is not known. */
+  /**
+   * The absolute path that the version was read from. Missing if it is shipped, was uploaded, or the path is not known.
+   */
   readonly folder?: string;
   /** The last `quorate recipe test` of this version on this machine. Missing if there was none. */
   readonly test?: RecipeTestResult;
@@ -18,8 +20,8 @@ export interface RecipeTestResult {
   /** Whether no case has failed. */
   readonly passed: boolean;
   /**
-   * `quick` and `part` (`--only`) have left out cases. If such a run passes, it does not replace the stored result of a
-   * run with more cases.
+   * Which cases have run: all (`full`), those of `--quick` (`quick`), or those of `--only` (`part`). A passing test
+   * does not replace the stored result of a test with more cases.
    */
   readonly scope: 'full' | 'quick' | 'part';
   /** Milliseconds since 1970. */
@@ -28,7 +30,7 @@ export interface RecipeTestResult {
   readonly cases: number;
   /** Titles of the cases that have failed. */
   readonly failed: readonly string[];
-  /** Findings that do not fail the test, e.g. where the verdict promises too little. */
+  /** Findings that do not fail the test, e.g. where the headline promises too little. */
   readonly warnings: readonly string[];
 }
 
@@ -39,12 +41,18 @@ export interface RecipeReview extends RecipeVersion {
   readonly summary: string;
   /** Whether this version may run. Shipped recipes and new versions of a trusted folder need no approval. */
   readonly approved: boolean;
-  /** The Dockerfile, `recipe.yaml` with all scripts, then the others. */
+  /** The Dockerfile, then `recipe.yaml`, which contains all scripts, then the other files. */
   readonly files: readonly ReviewedFile[];
-  /** Set if only `recipe.yaml` is known, from a lab. Its image may exist, but cannot be built. */
+  /**
+   * Set if only `recipe.yaml` is known, because it was read from a lab. The recipe's image may already exist, but
+   * cannot be built.
+   */
   readonly partial?: true;
   readonly privileges: readonly ReviewedPrivilege[];
-  /** The version with this name that was approved last, to which `change`, `difference` and `isNew` refer. */
+  /**
+   * The version of this recipe that was approved last. The files' `change` and `difference`, and the privileges'
+   * `isNew`, compare with that version.
+   */
   readonly earlier?: { readonly hash: string; readonly removedFiles: readonly string[] };
   /**
    * The hash of another version that was added under this name. Adding the reviewed version replaces that one for new
@@ -66,15 +74,18 @@ export interface ReviewedFile {
 
 /** A privilege that a recipe asks for. */
 export interface ReviewedPrivilege {
-  /** E.g. `net-admin`. */
+  /** The privilege's name, e.g. `net-admin`. */
   readonly need: string;
-  /** What it allows, in Quorate's words. */
+  /** What the privilege allows, in Quorate's words. */
   readonly text: string;
   /** The author's reason. */
   readonly reason: string;
-  /** `network` is highlighted. `host` is only granted in virtual machines, or with `--allow`. */
+  /**
+   * How far the privilege reaches. A `network` privilege is highlighted in the review. A `host` privilege is only
+   * granted in virtual machines, or with `--allow`.
+   */
   readonly level: 'usual' | 'network' | 'host';
-  /** For `host`: set if it has already been allowed. */
+  /** Set if the user has already allowed this `host` privilege. */
   readonly allowed?: true;
   readonly isNew?: true;
 }
@@ -82,11 +93,11 @@ export interface ReviewedPrivilege {
 /** The result of `quorate recipe test`. */
 export interface TestReport {
   readonly recipe: string;
-  /** The SHA-256 of its files. */
+  /** The SHA-256 of the recipe's files. */
   readonly hash: string;
-  /** `quick` and `part` (`--only`) have left out cases. */
+  /** Which cases were chosen: all (`full`), those of `--quick` (`quick`), or those of `--only` (`part`). */
   readonly scope: 'full' | 'quick' | 'part';
-  /** Every chosen case has ended, and none has failed. */
+  /** Whether every chosen case has ended, and none has failed. */
   readonly passed: boolean;
   readonly seconds: number;
   readonly cases: readonly CaseResult[];
@@ -99,7 +110,7 @@ export interface CaseResult {
   /** `GROUP/NAME`, e.g. `verdict/leader-paused`. */
   readonly id: string;
   readonly title: string;
-  /** The worst of its checks. `not-run`: the test ended before this case did. */
+  /** The worst result of the case's checks, or `not-run` if the test ended before this case did. */
   readonly result: 'passed' | 'warning' | 'failed' | 'skipped' | 'not-run';
   readonly seconds: number;
   readonly checks: readonly Check[];
@@ -109,12 +120,12 @@ export interface CaseResult {
 export interface Check {
   /** What was done, e.g. `kill node-1 (leader)`. */
   readonly what: string;
-  /** What the recipe or the verdict claimed, e.g. `writes go on`. */
+  /** What the recipe or the headline claimed, e.g. `writes go on`. */
   readonly claimed: string;
   readonly happened: string;
   /**
-   * `warning`: e.g. the verdict promised too little. `skipped`: another case tries the same, or a quick run leaves it
-   * out.
+   * `warning`: e.g. the headline promised too little. `skipped`: another case tests the same claim, or a quick test
+   * leaves it out.
    */
   readonly result: 'passed' | 'warning' | 'failed' | 'skipped';
   /** Lines for the author: the headline, and what scripts have printed. */

@@ -3,21 +3,23 @@ import type { VerdictInput } from './verdict-types.ts';
 
 type Node = VerdictInput['nodes'][number];
 
-/** A longer list of nodes is shortened to its first names and a count. */
+/** A list of more nodes than this is shortened to its first names and a count. */
 const maxNamesInFull = 4;
 const namesInShortList = 3;
 
-/** Returns the word for an unavailable member. Null for an available one, and for a node `outside` the cluster. */
-function describeUnavailableState({ state, cut, outside }: Node): string | null {
-  if (outside === true) return null;
-  if (state === 'running') return cut === true ? 'disconnected' : null;
+/**
+ * Returns the word for the state of an unavailable member. Null for an available one, and for a node that is no member.
+ */
+function describeUnavailableState({ state, cut: isCut, outside: isOutsideCluster }: Node): string | null {
+  if (isOutsideCluster === true) return null;
+  if (state === 'running') return isCut === true ? 'disconnected' : null;
   if (state === 'paused') return 'paused';
   return state === 'stopped' ? 'not running' : null;
 }
 
 /**
  * Groups the members that are stopped, paused or disconnected by their state. Each group has a sentence without a full
- * stop in `words`, e.g. `node-1 and node-2 are paused`.
+ * stop, e.g. `node-1 and node-2 are paused`.
  */
 export function describeUnavailableNodes(
   labNodes: readonly Node[],

@@ -14,25 +14,30 @@ const stateLabels: Readonly<Record<FollowUpState, string>> = {
  * Formats the follow-up actions of a deploy (the `then:` list of the lab file) with their states, for
  * `quorate inspect`. Returns no lines once all are done or skipped.
  */
-export function formatFollowUps(lab: string, actions: readonly FollowUp[]): readonly string[] {
-  if (actions.every(({ state }) => state === 'done' || state === 'left')) return [];
+export function formatFollowUps(labName: string, followUps: readonly FollowUp[]): readonly string[] {
+  const isDoneOrSkipped = ({ state }: FollowUp) => state === 'done' || state === 'left';
+  if (followUps.every(isDoneOrSkipped)) return [];
   return [
     '',
     ...formatTable([
       ['#', 'AFTER THE DEPLOY', 'STATE'],
-      ...actions.map((action, index) => [String(index + 1), describeAction(action), stateLabels[action.state]]),
+      ...followUps.map((followUp, index) => [
+        String(index + 1),
+        describeFollowUp(followUp),
+        stateLabels[followUp.state],
+      ]),
     ]),
-    `\`quorate finish ${lab} --from NUMBER\` continues with that action. Use ${actions.length + 1} to skip the rest.`,
+    `\`quorate finish ${labName} --from NUMBER\` continues with that action. Use ${followUps.length + 1} to skip the rest.`,
   ];
 }
 
 /**
- * Describes an action, e.g. `Set cluster.max_voters on node-2, value 5`. Includes the settings, because the same action
- * can be in the list twice.
+ * Describes a follow-up, e.g. `Set cluster.max_voters on node-2, value 5`. Includes the settings, because the same
+ * action can be in the list twice.
  */
-function describeAction({ title, on, with: settings }: FollowUp): string {
+function describeFollowUp({ title, on: node, with: settings }: FollowUp): string {
   const settingTexts = Object.entries(settings).map(
     ([key, value]) => `${key} ${truncateUserInput(String(value).replaceAll(/\s+/g, ' '))}`,
   );
-  return [`${title}${on === undefined ? '' : ` on ${on}`}`, ...settingTexts].join(', ');
+  return [`${title}${node === undefined ? '' : ` on ${node}`}`, ...settingTexts].join(', ');
 }

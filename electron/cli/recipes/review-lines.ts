@@ -8,17 +8,18 @@ import { plural } from '../../../shared/text/sentences.ts';
  *   approved before, if any; `all`: every file in full
  */
 export function formatRecipeReview(review: RecipeReview, detailLevel: 'names' | 'changes' | 'all'): readonly string[] {
-  const { name, title, hash, folder, earlier, files } = review;
-  const isCompared = detailLevel !== 'all' && earlier !== undefined;
-  // A file has no text if it is binary or too long. That only matters if the file is new or has changed.
-  const unreadableFiles = files.filter(({ text, change }) => text === null && !(isCompared && change === 'same'));
+  const { name, title, hash, folder, earlier: approvedVersion, files, partial: hasOnlyRecipeYaml } = review;
+  const isComparison = detailLevel !== 'all' && approvedVersion !== undefined;
+  // A file has no text if it is binary or too long. That needs no warning if the file is the same as in the approved
+  // version.
+  const unreadableFiles = files.filter(({ text, change }) => text === null && !(isComparison && change === 'same'));
   return [
     `${title} (${name}), version ${shortHash(hash)}${folder === undefined ? '' : `, from ${folder}`}`,
-    ...(isCompared ? [`Compared with version ${shortHash(earlier.hash)}, which you have approved:`] : []),
-    ...files.flatMap((file) => formatFile(file, detailLevel, isCompared)),
-    ...(isCompared ? earlier.removedFiles.map((path) => `── ${path}: removed`) : []),
+    ...(isComparison ? [`Compared with version ${shortHash(approvedVersion.hash)}, which you have approved:`] : []),
+    ...files.flatMap((file) => formatFile(file, detailLevel, isComparison)),
+    ...(isComparison ? approvedVersion.removedFiles.map((path) => `── ${path}: removed`) : []),
     '',
-    review.partial
+    hasOnlyRecipeYaml
       ? 'Only the recipe.yaml that its lab carries is known. Its scripts run in new nodes, from an image that you have not seen built.'
       : 'Its Dockerfile runs in a build that can reach the network. Its scripts run in the nodes.',
     ...(unreadableFiles.length === 0 || detailLevel === 'names'
@@ -29,19 +30,19 @@ export function formatRecipeReview(review: RecipeReview, detailLevel: 'names' | 
 }
 
 /**
- * Formats one file: a heading, followed by the file's text, or by its differences if `isCompared` is set. The heading
- * stands alone if only names are shown, or if the file is unreadable or unchanged.
+ * Formats one file: a heading, followed by the file's text. In a comparison, a changed file shows its differences
+ * instead. The heading stands alone if only names are shown, or if the file is unreadable or unchanged.
  */
 function formatFile(
   file: ReviewedFile,
   detailLevel: 'names' | 'changes' | 'all',
-  isCompared: boolean,
+  isComparison: boolean,
 ): readonly string[] {
   const { path, bytes, text, change, difference } = file;
-  const changeSuffix = isCompared ? `: ${change === 'same' ? 'unchanged' : change}` : '';
+  const changeSuffix = isComparison ? `: ${change === 'same' ? 'unchanged' : change}` : '';
   const heading = `── ${path} (${bytes} ${plural(bytes, 'byte', 'bytes')})${changeSuffix}`;
-  if (detailLevel === 'names' || text === null || (isCompared && change === 'same')) return [heading];
-  const diffLines = isCompared ? difference : undefined;
+  if (detailLevel === 'names' || text === null || (isComparison && change === 'same')) return [heading];
+  const diffLines = isComparison ? difference : undefined;
   const lines = diffLines ?? text.replace(/\n$/, '').split('\n');
   // The bar prefix prevents a file's contents from imitating Quorate's own lines.
   return [heading, ...lines.map((line) => `│ ${line}`.trimEnd())];
@@ -52,10 +53,12 @@ function formatPrivileges({ privileges }: RecipeReview): readonly string[] {
   // The level `usual` needs no warning. The level `host` means that the privilege reaches beyond the containers.
   return [
     'Its nodes get:',
-    ...privileges.flatMap(({ need, text, reason, level, allowed, isNew }) => [
-      `  ${level === 'usual' ? '' : 'WARNING: '}${need}${isNew ? ' (new)' : ''}: ${text}`,
+    ...privileges.flatMap(({ need: privilegeName, text, reason, level, allowed: isAlreadyAllowed, isNew }) => [
+      `  ${level === 'usual' ? '' : 'WARNING: '}${privilegeName}${isNew ? ' (new)' : ''}: ${text}`,
       `    The recipe's reason: ${reason}`,
-      ...(level === 'host' && !allowed ? [`    Only in virtual machines, or with \`--allow ${need}\`.`] : []),
+      ...(level === 'host' && !isAlreadyAllowed
+        ? [`    Only in virtual machines, or with \`--allow ${privilegeName}\`.`]
+        : []),
     ]),
   ];
 }

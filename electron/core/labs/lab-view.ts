@@ -26,14 +26,15 @@ export interface LabViewInput {
   readonly found: FoundResources;
   readonly request: LabRequest;
   readonly recipeTitle: string;
-  /** See `RecipeInfo.entryRole`. */
+  /** The role of the auxiliary node through which clients connect, e.g. `balancer`. */
   readonly entryRole?: string | undefined;
-  /** See `RecipeInfo.connections`. */
+  /** The recipe's templates for connecting from the user's computer. */
   readonly connections?: readonly ConnectionTemplate[] | undefined;
   /** The titles of the networks, by role. */
   readonly networkTitles: ReadonlyMap<string, string>;
-  /** False if the user asked for nodes without a cluster. */
+  /** False if the lab was deployed without a cluster, so that the user forms it by hand. */
   readonly formsCluster: boolean;
+  /** The id of the run in progress, or null. */
   readonly runId: string | null;
   /** True if the run in progress (`runId`) is a deploy. */
   readonly isDeploy?: boolean;
@@ -51,27 +52,27 @@ export interface LabViewInput {
 const notObserved: Observed = { source: '', observedAt: null, answers: false };
 
 /**
- * Builds the view of a lab that all screens and commands show. It combines the engine's objects (`found`) with what the
- * product's observer has reported (`observations`). It then drops the warnings about intended states, and adds the ways
- * to connect and the warnings about link faults.
+ * Builds the view of a lab that all screens and commands show. It combines the engine's containers and networks with
+ * what the product's observer has reported. It then drops the warnings about intended states, and adds the connection
+ * instructions and the warnings about link faults.
  */
 export function buildLabView(input: LabViewInput): LabView {
-  const { lab, found, request, observations, runId, now, links = noLinks } = input;
-  const engineTarget = getEngineTarget(found);
-  const nonMembers = findNonMembers(found.nodes, observations);
+  const { lab, found: resources, request, observations, runId, now, links: linkFaults = noLinks } = input;
+  const engineTarget = getEngineTarget(resources);
+  const nonMembers = findNonMembers(resources.nodes, observations);
   const view: LabView = {
     name: lab,
     request,
     recipeTitle: input.recipeTitle,
-    createdAt: getLabCreationTime(found),
-    state: deriveLabState(found.nodes, observations, runId, input.formsCluster),
+    createdAt: getLabCreationTime(resources),
+    state: deriveLabState(resources.nodes, observations, runId, input.formsCluster),
     runId,
     observed: observations !== null,
-    nodes: found.nodes.map((node) => buildNodeView(node, input, nonMembers.has(node.node))),
-    networks: found.networks.map((network) => buildNetworkView(network, input.networkTitles)),
+    nodes: resources.nodes.map((node) => buildNodeView(node, input, nonMembers.has(node.node))),
+    networks: resources.networks.map((network) => buildNetworkView(network, input.networkTitles)),
     tunnels: observations?.tunnels ?? [],
     members: observations?.members ?? [],
-    databases: (observations?.databases ?? []).map((database) => markLinks(database, links)),
+    databases: (observations?.databases ?? []).map((database) => markLinks(database, linkFaults)),
     logical: observations?.logical ?? {
       switches: [],
       routers: [],
@@ -83,59 +84,60 @@ export function buildLabView(input: LabViewInput): LabView {
     entities: observations?.entities ?? null,
     ...(observations?.config === undefined ? {} : { config: observations.config }),
     warnings: [
-      ...outOfMemoryWarnings(found.nodes, input.exitTracker),
-      ...killedProgramWarnings(found.nodes, input.exitTracker, now),
-      ...hostWarnings(found.nodes),
-      ...(observations === null ? [] : nonMemberWarnings(lab, found.nodes, observations, now)),
+      ...outOfMemoryWarnings(resources.nodes, input.exitTracker),
+      ...listKilledProgramWarnings(resources.nodes, input.exitTracker, now),
+      ...hostWarnings(resources.nodes),
+      ...(observations === null ? [] : nonMemberWarnings(lab, resources.nodes, observations, now)),
       ...(observations?.warnings ?? []),
     ].filter((warning) => !isIntended(warning, input, nonMembers)),
     at: now,
     ...(engineTarget === undefined ? {} : { place: engineTarget.name, cli: engineTarget.cli }),
   };
   const connections = observations === null ? [] : listLabConnections(input.connections ?? [], view);
-  // During a deploy, a missing quorum is normal: new voters count before they vote, and the nodes' first responses
-  // arrive in any order.
-  const isJoining = input.isDeploy === true && !hasFaultDuringDeploy(view);
-  const warnings = view.warnings.filter(({ code }) => !(isJoining && code === 'database/no-quorum'));
+  // During a deploy, a missing quorum is normal: a new voter counts towards the quorum before it can vote, and the
+  // nodes' first responses arrive in any order.
+  const isNoQuorumExpected = input.isDeploy === true && !hasFaultDuringDeploy(view);
+  const warnings = view.warnings.filter(({ code }) => !(isNoQuorumExpected && code === 'database/no-quorum'));
   return {
     ...view,
     ...(connections.length === 0 ? {} : { connections }),
-    warnings: withLinkWarnings({ ...view, warnings }, links),
+    warnings: withLinkWarnings({ ...view, warnings }, linkFaults),
   };
 }
 
-/** Whether a warning is about a part of the set-up that a run may still add. */
-export const isAboutSetUp = ({ code, unfinished }: Warning): boolean =>
-  unfinished === true || code === 'node/not-a-member' || code === 'database/even-voters';
+/** Whether a warning is about a part of the set-up that is not finished yet. */
+export const isAboutSetUp = ({ code, unfinished: isAboutUnfinishedStep }: Warning): boolean =>
+  isAboutUnfinishedStep === true || code === 'node/not-a-member' || code === 'database/even-voters';
 
 /**
  * Whether a warning describes an intended state: a cluster that a run or the user is still forming, or a node that the
- * user has taken out of the cluster. Without `formsCluster`, the user forms the cluster by hand.
+ * user has taken out of the cluster.
  */
 function isIntended(
   warning: Warning,
   { runId, formsCluster, wereMembers }: LabViewInput,
   nonMembers: ReadonlySet<string>,
 ): boolean {
-  if (runId !== null) return isAboutSetUp(warning);
-  const { code, node = '', unfinished } = warning;
+  const isRunInProgress = runId !== null;
+  if (isRunInProgress) return isAboutSetUp(warning);
+  const { code, node = '', unfinished: isAboutUnfinishedStep } = warning;
   // A former member has been removed on purpose.
   if (code === 'node/not-a-member') return !formsCluster || wereMembers?.has(node) === true;
   // While the user is still joining nodes by hand, the number of voters is not final.
   if (code === 'database/even-voters') return !formsCluster && nonMembers.size > 0;
-  return unfinished === true && !formsCluster;
+  return isAboutUnfinishedStep === true && !formsCluster;
 }
 
-/** Returns the engine target on which a lab runs, if several engines are in use. */
+/** Returns the engine target on which a lab runs. Undefined unless several engines are in use. */
 export const getEngineTarget = ({ nodes, networks }: FoundResources): TargetInUse | undefined =>
   [...nodes, ...networks][0]?.place;
 
 /** Returns when the oldest node was created; null for a lab without nodes. */
-export function getLabCreationTime(found: FoundResources): Millis | null {
-  return found.nodes.length === 0 ? null : Math.min(...found.nodes.map((node) => node.createdAt));
+export function getLabCreationTime(resources: FoundResources): Millis | null {
+  return resources.nodes.length === 0 ? null : Math.min(...resources.nodes.map((node) => node.createdAt));
 }
 
-/** Whether the node is disconnected from one of the networks in its labels. */
+/** Whether the node is cut: disconnected from one of the networks that it was created with. */
 export function isNodeDisconnected(node: FoundNode): boolean {
   return listDetachedAddresses(node).length > 0;
 }
@@ -144,9 +146,9 @@ export function isNodeDisconnected(node: FoundNode): boolean {
  * Determines how far a lab has formed.
  * - `forming`: a run is in progress.
  * - `incomplete`: the lab has no nodes, or a node was never started, is not a member of the cluster, or is not
- *   completely set up (`unfinished`).
+ *   completely set up.
  * - `unknown`: the members cannot be determined, or some nodes are only possibly members.
- * - `complete`: otherwise. Without a cluster (`formsCluster` is false), it is enough that all nodes were started.
+ * - `complete`: otherwise. If the lab was deployed without a cluster, it is enough that all nodes were started.
  */
 export function deriveLabState(
   nodes: readonly FoundNode[],
@@ -158,25 +160,25 @@ export function deriveLabState(
   if (nodes.length === 0 || nodes.some((node) => node.state === 'created')) return 'incomplete';
   if (!formsCluster) return 'complete';
   const members = observations === null ? null : findMemberNodes(observations);
-  if (members === null) return (observations?.unfinished?.size ?? 0) > 0 ? 'incomplete' : 'unknown';
+  const unfinishedMembers = observations?.unfinished;
+  if (members === null) return (unfinishedMembers?.size ?? 0) > 0 ? 'incomplete' : 'unknown';
   const expectedMembers = nodes.filter(({ state, labels }) => state !== 'gone' && getAuxiliaryRole(labels) === null);
-  const isFormed = (node: string) => members.has(node) && observations?.unfinished?.has(node) !== true;
-  if (!expectedMembers.every(({ node }) => isFormed(node))) return 'incomplete';
+  const isSetUpMember = (node: string) => members.has(node) && unfinishedMembers?.has(node) !== true;
+  if (!expectedMembers.every(({ node }) => isSetUpMember(node))) return 'incomplete';
   return (observations?.possibleMembers?.length ?? 0) > 0 ? 'unknown' : 'complete';
 }
 
 /**
- * Returns the fields that mark an auxiliary node (one that is not meant to be a member, e.g. a load balancer). Empty
- * for others.
- * @param entryRole the role of the auxiliary node through which clients connect, which is marked as `entry`
+ * Returns the fields that mark a node as auxiliary, or an empty object for any other node.
+ * @param entryRole the role of the auxiliary node through which clients connect, which is also marked as `entry`
  */
 export function getAuxiliaryFields(
   { labels }: FoundNode,
   entryRole: string | undefined,
 ): Pick<NodeView, 'auxiliary' | 'entry'> {
-  const auxiliary = getAuxiliaryRole(labels);
-  if (auxiliary === null) return {};
-  return auxiliary === entryRole ? { auxiliary, entry: true } : { auxiliary };
+  const auxiliaryRole = getAuxiliaryRole(labels);
+  if (auxiliaryRole === null) return {};
+  return auxiliaryRole === entryRole ? { auxiliary: auxiliaryRole, entry: true } : { auxiliary: auxiliaryRole };
 }
 
 /** Builds the view of one node, from the engine's listing and the observations about that node. */
@@ -189,7 +191,7 @@ function buildNodeView(node: FoundNode, input: LabViewInput, isNonMember: boolea
     connected: attachedNetworks.has(network),
   }));
   const reportedVersions = Object.entries(observations?.versions?.get(node.node) ?? {});
-  const versions = reportedVersions.flatMap(([program, version]) =>
+  const knownVersions = reportedVersions.flatMap(([program, version]) =>
     version == null ? [] : [[program, version] as const],
   );
   const disk = observations?.disks?.get(node.node);
@@ -208,7 +210,7 @@ function buildNodeView(node: FoundNode, input: LabViewInput, isNonMember: boolea
     cut: isNodeDisconnected(node),
     addresses,
     services: observations?.services.get(node.node) ?? [],
-    ...(versions.length > 0 && node.state === 'running' ? { versions: Object.fromEntries(versions) } : {}),
+    ...(knownVersions.length > 0 && node.state === 'running' ? { versions: Object.fromEntries(knownVersions) } : {}),
     ...(disk && { disk }),
     usage: node.state === 'running' ? (input.usage.get(node.id) ?? null) : null,
     memoryLimitMiB: node.memoryMiB,
@@ -224,10 +226,7 @@ function buildNetworkView(
   return { name, id, role, title: titles.get(role) ?? role, subnet, ...(links === undefined ? {} : { links }) };
 }
 
-/**
- * Returns a warning for each node that was killed for lack of memory. These need only the engine's events, no
- * observers.
- */
+/** Returns a warning for each node that was killed for lack of memory. */
 export function outOfMemoryWarnings(nodes: readonly FoundNode[], exitTracker: NodeExitTracker): readonly Warning[] {
   return nodes
     .filter((node) => node.state === 'stopped' && exitTracker.getExitReason(node.id) === 'out of memory')
@@ -243,7 +242,7 @@ export function outOfMemoryWarnings(nodes: readonly FoundNode[], exitTracker: No
  * Returns a warning for each running node in which a program was recently killed for lack of memory. The node's
  * supervisor restarts a killed server at once, so nothing else would show why the server was down.
  */
-function killedProgramWarnings(
+function listKilledProgramWarnings(
   nodes: readonly FoundNode[],
   exitTracker: NodeExitTracker,
   now: Millis,
@@ -273,14 +272,20 @@ export function hostWarnings(nodes: readonly FoundNode[]): readonly Warning[] {
 }
 
 /**
- * Reads the request of a lab from the labels of any of its objects. If no label is readable, it is derived from the
- * objects themselves.
+ * Reads the request of a lab from the labels of any of its containers and networks. If no label is readable, the
+ * request is guessed from the nodes.
  */
-export function readRequestOrGuess(lab: string, found: FoundResources): LabRequest {
-  for (const { labels } of [...found.nodes, ...found.networks]) {
+export function readRequestOrGuess(lab: string, resources: FoundResources): LabRequest {
+  for (const { labels } of [...resources.nodes, ...resources.networks]) {
     const request = parseRequestLabel(labels);
     if (request?.name === lab) return request;
   }
-  const recipe = [...found.nodes, ...found.networks][0]?.labels[labelKeys.recipe] ?? '';
-  return { name: lab, recipe, nodes: found.nodes.length, memoryMiB: found.nodes[0]?.memoryMiB ?? 0, settings: {} };
+  const recipe = [...resources.nodes, ...resources.networks][0]?.labels[labelKeys.recipe] ?? '';
+  return {
+    name: lab,
+    recipe,
+    nodes: resources.nodes.length,
+    memoryMiB: resources.nodes[0]?.memoryMiB ?? 0,
+    settings: {},
+  };
 }

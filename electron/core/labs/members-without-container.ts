@@ -7,14 +7,14 @@ import { getNodeAddresses } from '../recipes/lab-objects.ts';
 import type { LabSubnets } from '../../engines/subnets.ts';
 
 /**
- * Adds the node name to each database server, based on the addresses that the lab assigns to its nodes.
- * Observers only know the names of servers with a container.
+ * Adds the node name to each server that a replica lists as part of its cluster, based on the addresses that the lab
+ * assigns to its nodes. Observers only know the names of servers that have a container.
  */
 export function withNodeNames(view: LabView, subnets: LabSubnets): LabView {
   const nodeByAddress = new Map<string, string>();
   for (let number = nodeLimits.min; number <= nodeLimits.max; number++) {
-    const { node, address } = getNodeAddresses(`node-${number}`, subnets);
-    for (const ip of Object.values(address)) nodeByAddress.set(ip, node);
+    const { node, address: addressByRole } = getNodeAddresses(`node-${number}`, subnets);
+    for (const ip of Object.values(addressByRole)) nodeByAddress.set(ip, node);
   }
   const databases = view.databases.map((database) => ({
     ...database,
@@ -43,19 +43,19 @@ export function hasContainer(
 }
 
 /**
- * Lists the nodes that the cluster still counts although their container was removed by hand. These are members in the
- * product's list, and database servers. The leader's list of servers is used if there is a leader, because a server
- * that has just joined can still list removed ones.
+ * Lists the nodes that the cluster still counts although their container was removed by hand. They come from the
+ * product's list of members, and from each database's list of servers. For a database with a leader, only the leader's
+ * list is used, because a server that has just joined can still list removed ones.
  */
-export function listMembersWithoutContainer(found: FoundResources, view: LabView): readonly string[] {
-  const servers = view.databases.flatMap(({ replicas }) => {
-    const leading = replicas.filter(({ answers, leads }) => answers && leads === true);
-    return (leading.length > 0 ? leading : replicas).flatMap((replica) => replica.servers);
+export function listMembersWithoutContainer(resources: FoundResources, view: LabView): readonly string[] {
+  const databaseServers = view.databases.flatMap(({ replicas }) => {
+    const respondingLeaders = replicas.filter(({ answers, leads }) => answers && leads === true);
+    return (respondingLeaders.length > 0 ? respondingLeaders : replicas).flatMap((replica) => replica.servers);
   });
-  const membersWithoutContainer = view.members.filter((member) => !hasContainer(found, member));
-  const counted = new Set([
+  const membersWithoutContainer = view.members.filter((member) => !hasContainer(resources, member));
+  const candidateNames = new Set([
     ...membersWithoutContainer.map(({ name }) => name),
-    ...servers.flatMap(({ node }) => node ?? []),
+    ...databaseServers.flatMap(({ node }) => node ?? []),
   ]);
-  return [...counted].filter((name) => !found.nodes.some(({ node }) => node === name)).toSorted();
+  return [...candidateNames].filter((name) => !resources.nodes.some(({ node }) => node === name)).toSorted();
 }

@@ -5,13 +5,13 @@ import { withFallback } from '../../lib/with-timeout.ts';
 
 /** The intervals and delays of a {@link ClientPath}. */
 export const pathTimesMs = {
-  /** The usual interval between checks, e.g. of the server that accepts writes. */
+  /** The interval between checks of an important server, e.g. the one that accepts writes. */
   often: 5000,
   /** The interval for the other servers. */
   rarely: 20_000,
   /** The interval while the path fails. */
   failing: 2000,
-  /** The delay until a second client tries too, so that a broken client is not taken for a broken server. */
+  /** The delay until a second client tries too. */
   secondClient: 1000,
   /** A path that fails for a shorter time is not reported: a new leader or a moved address needs a moment. */
   confirm: 2500,
@@ -19,7 +19,6 @@ export const pathTimesMs = {
 
 /** The result of one client's attempt to connect. */
 export interface PathResult {
-  /** The node of the client. */
   readonly from: string;
   /** Null if the attempt succeeded. */
   readonly error: LabError | null;
@@ -30,12 +29,12 @@ export interface PathOptions {
   /** The nodes on which clients can run now, the preferred one first. */
   readonly clients: () => readonly string[];
   /**
-   * The node of a second client, which repeats the attempt if there is only one client and the server refuses it. A
-   * refusal shows that the network works, so this can be the server's own node.
+   * The node from which the attempt is repeated if there is only one client and the server refuses it. A refusal shows
+   * that the network works, so this can be the server's own node.
    */
   readonly witness?: string | undefined;
   /** Tries to connect from a node. @throws LabError if that fails */
-  readonly attempt: (from: string) => Promise<void>;
+  readonly attempt: (clientNode: string) => Promise<void>;
   readonly now: () => Millis;
   readonly onChange: () => void;
   /** Called when the path begins to fail, before the failure is confirmed and reported. */
@@ -43,17 +42,19 @@ export interface PathOptions {
 }
 
 /**
- * A path: the periodic check that clients can connect to one server. A client is named by the node that it runs on.
- * Each check tries up to two clients, so that a broken client is not taken for a broken server. A success becomes the
- * `result` at once. A failure is first only pending, and becomes the `result` (is confirmed) when it has persisted for
- * `pathTimesMs.confirm`.
+ * Periodically checks that clients can connect to one server. A client is named by the node that it runs on. Each check
+ * tries up to two clients, so that a broken client is not taken for a broken server. A success becomes the `result` at
+ * once. A failure only becomes the `result` once it is confirmed, by persisting for `pathTimesMs.failureConfirmation`.
  */
 export class ClientPath {
-  /** The last confirmed result. Null until the path has worked, or has failed for long enough. */
+  /**
+   * The last confirmed result. Null until the path has worked or has failed for long enough, and while no client can
+   * run.
+   */
   result: PathResult | null = null;
   #failingSince: Millis | null = null;
   #isChecking = false;
-  #closed = false;
+  #isClosed = false;
   #stopTimer: () => void;
 
   constructor(private readonly options: PathOptions) {
@@ -67,13 +68,13 @@ export class ClientPath {
 
   /** Checks a working path at once instead of waiting for the interval. */
   checkNow(): void {
-    if (this.#closed || this.#isChecking || this.#failingSince !== null) return;
+    if (this.#isClosed || this.#isChecking || this.#failingSince !== null) return;
     this.#stopTimer();
     void this.#check();
   }
 
   close(): void {
-    this.#closed = true;
+    this.#isClosed = true;
     this.#stopTimer();
   }
 
@@ -84,23 +85,23 @@ export class ClientPath {
     this.#isChecking = true;
     const latestResult = await this.#tryClients();
     this.#isChecking = false;
-    if (this.#closed) return;
-    const summaryBefore = this.#summary();
+    if (this.#isClosed) return;
+    const stateBefore = this.#serialiseState();
     const wasWorking = this.#failingSince === null;
     const hasFailed = latestResult !== null && latestResult.error !== null;
     this.#failingSince = hasFailed ? (this.#failingSince ?? startedAt) : null;
     const isConfirmed = this.#failingSince === null || now() - this.#failingSince >= pathTimesMs.confirm;
     if (isConfirmed) this.result = latestResult;
     const regularIntervalMs = this.#failingSince === null ? pathTimesMs[frequency] : pathTimesMs.failing;
-    // While the result is pending, check again after the shortest delay.
+    // While the result is pending, check again soon. The head start is reused because it is the shortest delay.
     const delayMs = this.isPending ? pathTimesMs.secondClient : regularIntervalMs;
     this.#stopTimer = nodeTimers.after(delayMs, () => void this.#check());
     if (wasWorking && this.#failingSince !== null) onFirstFailure?.();
-    if (this.#summary() !== summaryBefore) onChange();
+    if (this.#serialiseState() !== stateBefore) onChange();
   }
 
-  /** Returns the state that callers can see as a string, to detect changes. */
-  #summary(): string {
+  /** Serialises the state that callers can see, to detect changes. */
+  #serialiseState(): string {
     return JSON.stringify([this.isPending, this.result?.from, this.result?.error?.message]);
   }
 
@@ -111,15 +112,16 @@ export class ClientPath {
   async #tryClients(): Promise<PathResult | null> {
     const clients = this.options.clients();
     const lastWorkingClient = this.result?.error === null ? this.result.from : null;
-    const [firstClient, secondClient] = clients.toSorted(
-      (a, b) => Number(b === lastWorkingClient) - Number(a === lastWorkingClient),
-    );
+    const lastWorkingFirst = (a: string, b: string) =>
+      Number(b === lastWorkingClient) - Number(a === lastWorkingClient);
+    const [firstClient, secondClient] = clients.toSorted(lastWorkingFirst);
     if (firstClient === undefined) return null;
     const firstAttempt = this.#tryFrom(firstClient);
-    if (secondClient === undefined) return this.#confirmRefusal(await firstAttempt);
+    if (secondClient === undefined) return this.#retryIfRefused(await firstAttempt);
     // The first client gets a head start. `earlyResult` is null if its attempt has not finished by then.
     const earlyResult = await withFallback(firstAttempt, pathTimesMs.secondClient, null, { ref: false });
-    if (earlyResult?.error === null || this.#closed) return earlyResult;
+    const hasSucceededEarly = earlyResult?.error === null;
+    if (hasSucceededEarly || this.#isClosed) return earlyResult;
     const secondAttempt = this.#tryFrom(secondClient);
     const fasterResult = await Promise.race([firstAttempt, secondAttempt]);
     if (fasterResult.error === null) return fasterResult;
@@ -128,24 +130,24 @@ export class ClientPath {
   }
 
   /**
-   * If the server has refused an attempt, repeats the attempt from the `witness` node, to tell a bad login from a
-   * server that refuses everyone. Returns the witness's result if the witness gets through, and otherwise `result`.
+   * If the server has refused an attempt, repeats it from the fallback client, to tell a bad login from a server that
+   * refuses everyone. Returns the fallback client's result if it gets through, and otherwise `result`.
    */
-  async #confirmRefusal(result: PathResult): Promise<PathResult> {
-    const { witness = result.from } = this.options;
+  async #retryIfRefused(result: PathResult): Promise<PathResult> {
+    const { witness: fallbackClient = result.from } = this.options;
     const wasRefused = result.error?.code === 'source/unreadable';
-    if (!wasRefused || witness === result.from) return result;
-    const witnessResult = await this.#tryFrom(witness);
-    return witnessResult.error === null ? witnessResult : result;
+    if (!wasRefused || fallbackClient === result.from) return result;
+    const fallbackResult = await this.#tryFrom(fallbackClient);
+    return fallbackResult.error === null ? fallbackResult : result;
   }
 
-  async #tryFrom(from: string): Promise<PathResult> {
+  async #tryFrom(clientNode: string): Promise<PathResult> {
     try {
-      await this.options.attempt(from);
-      return { from, error: null };
+      await this.options.attempt(clientNode);
+      return { from: clientNode, error: null };
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
-      return { from, error };
+      return { from: clientNode, error };
     }
   }
 }

@@ -5,34 +5,34 @@ import { serialiseYaml } from '../../lib/files/write-yaml.ts';
 import { countNetAddedNodes, type CurrentLab } from './lab-changes.ts';
 
 /** Builds the lab file that would recreate a lab, omitting values that equal their defaults. */
-export function exportLabFile({ request, members, actions }: CurrentLab, info: RecipeInfo): RequestInput {
-  const { recipe, name, memoryMiB, on, vm } = request;
-  const settings = omitDefaults(request.settings, info.parameters);
-  const then = actions.map(({ with: values, ...action }) => {
-    const nonDefault = omitDefaults(
-      values,
-      listLabFileActions(info).find(({ id }) => id === action.do)?.parameters ?? [],
-    );
-    return nonDefault === null ? action : { ...action, with: nonDefault };
+export function exportLabFile({ request, members, actions }: CurrentLab, recipeInfo: RecipeInfo): RequestInput {
+  const { recipe, name, memoryMiB, on: engineTarget, vm: usesVirtualMachines } = request;
+  const settings = omitDefaults(request.settings, recipeInfo.parameters);
+  const followUps = actions.map(({ with: values, ...action }) => {
+    const actionParameters = listLabFileActions(recipeInfo).find(({ id }) => id === action.do)?.parameters ?? [];
+    const actionSettings = omitDefaults(values, actionParameters);
+    return actionSettings === null ? action : { ...action, with: actionSettings };
   });
   return {
     recipe,
     name,
+    // The follow-ups add their nodes again, so the deploy must not include those.
     nodes: members.length - countNetAddedNodes(actions),
-    ...(memoryMiB === (info.memoryMiB ?? memoryLimits.default) ? {} : { memoryMiB }),
-    ...(on === undefined ? {} : { on }),
-    ...(vm ? { vm } : {}),
+    ...(memoryMiB === (recipeInfo.memoryMiB ?? memoryLimits.default) ? {} : { memoryMiB }),
+    ...(engineTarget === undefined ? {} : { on: engineTarget }),
+    ...(usesVirtualMachines ? { vm: usesVirtualMachines } : {}),
     ...(settings === null ? {} : { settings }),
-    ...(then.length === 0 ? {} : { then }),
+    ...(followUps.length === 0 ? {} : { then: followUps }),
   };
 }
 
 /** Formats a lab file as YAML that parses back to the same values. */
 export const formatLabFile = (file: RequestInput): string => serialiseYaml(file);
 
+/** Returns the settings that differ from their defaults, or null if none does. */
 function omitDefaults(values: Readonly<Record<string, Setting>>, parameters: readonly Parameter[]) {
-  const nonDefault = Object.entries(values).filter(
+  const changedEntries = Object.entries(values).filter(
     ([key, value]) => parameters.find((one) => one.key === key)?.default !== value,
   );
-  return nonDefault.length === 0 ? null : Object.fromEntries(nonDefault);
+  return changedEntries.length === 0 ? null : Object.fromEntries(changedEntries);
 }

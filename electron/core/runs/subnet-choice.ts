@@ -11,47 +11,42 @@ export class SubnetChoice {
 
   constructor(private readonly engine: Pick<Engines, 'networks'>) {}
 
-  /** Returns the subnets reserved for a lab, as CIDRs. */
+  /** Returns the subnets reserved for a lab, as CIDRs. They are stored as their first three bytes, e.g. `172.28.31`. */
   getReserved(lab: string): readonly string[] {
     const subnets = this.#reservedByLab.get(lab);
     return Object.values(subnets ?? {}).map((prefix) => `${prefix}.0/24`);
   }
 
-  /**
-   * Chooses a free subnet for each network role, and reserves them for the lab.
-   * @param avoid CIDRs that must not be chosen
-   */
-  async choose(lab: string, roles: readonly string[], avoid: readonly string[]): Promise<LabSubnets> {
+  /** Chooses a free subnet for each network role, and reserves them for the lab. */
+  async choose(lab: string, roles: readonly string[], excludedCidrs: readonly string[]): Promise<LabSubnets> {
     const reservedByOtherLabs = [...this.#reservedByLab.keys()]
       .filter((other) => other !== lab)
       .flatMap((other) => this.getReserved(other));
-    const subnets = await this.findFree(roles, [...reservedByOtherLabs, ...avoid]);
+    const subnets = await this.findFree(roles, [...reservedByOtherLabs, ...excludedCidrs]);
     this.#reservedByLab.set(lab, subnets);
     return subnets;
   }
 
-  /**
-   * Finds a subnet for each network role that neither this machine nor the engine uses, without reserving it.
-   * @param avoid CIDRs that must not be chosen
-   */
-  async findFree(roles: readonly string[], avoid: readonly string[]): Promise<LabSubnets> {
+  /** Finds a subnet for each network role that neither this machine nor the engine uses, without reserving it. */
+  async findFree(roles: readonly string[], excludedCidrs: readonly string[]): Promise<LabSubnets> {
     const configuredRange = getConfiguredRange();
     const [hostSubnets, engineSubnets] = await Promise.all([listHostSubnets(), this.engine.networks.subnets()]);
-    const avoidedSubnets = avoid.map((subnet) => ({ subnet, name: 'another lab' }));
-    if (configuredRange === null) return chooseSubnets([...hostSubnets, ...engineSubnets, ...avoidedSubnets], roles);
+    // `name` is the subnet's owner, for the error if no subnet is free.
+    const excludedSubnets = excludedCidrs.map((subnet) => ({ subnet, name: 'another lab' }));
+    if (configuredRange === null) return chooseSubnets([...hostSubnets, ...engineSubnets, ...excludedSubnets], roles);
     // The user has chosen a range with the variable `QUORATE_SUBNETS`, so the subnets of this machine are not checked.
-    return chooseSubnets([...engineSubnets, ...avoidedSubnets], roles, [configuredRange]);
+    return chooseSubnets([...engineSubnets, ...excludedSubnets], roles, [configuredRange]);
   }
 
   /**
-   * Waits for at most a second until the engine lists a network that uses one of these CIDRs. The engine starts
-   * refusing a subnet a moment before it lists the network that took it.
+   * Waits for at most a second until the engine lists a network that uses one of the CIDRs that it has refused. The
+   * engine starts refusing a subnet a moment before it lists the network that took it.
    */
-  async waitUntilListed(taken: readonly string[]): Promise<void> {
+  async waitUntilListed(refusedCidrs: readonly string[]): Promise<void> {
     const deadlineAt = Date.now() + 1000;
     while (Date.now() < deadlineAt) {
       const subnets = (await this.engine.networks.subnets()).map(({ subnet }) => subnet);
-      if (taken.some((cidr) => overlapsAnySubnet(cidr, subnets))) return;
+      if (refusedCidrs.some((cidr) => overlapsAnySubnet(cidr, subnets))) return;
       await new Promise((resolve) => setTimeout(resolve, 50));
     }
   }

@@ -7,8 +7,11 @@ import type { IncusApi } from './api.ts';
 import { readAddresses } from './instance.ts';
 import { createRecord, isErrorWithCode, listRecords, removeRecord, type IncusRecord } from './records.ts';
 
-/** The age at which a bridge claim without a network is assumed to have been left by a killed process. */
-const staleClaimMs = 60_000;
+/**
+ * A claim is a record that reserves a bridge for a lab network. If that network does not exist after this time, the
+ * claim is assumed to have been left by a killed process.
+ */
+const staleClaimAgeMs = 60_000;
 
 const getClaimName = (bridge: string) => `quorate-uses-${bridge}`;
 
@@ -27,23 +30,23 @@ async function listProjectBridges(api: IncusApi): Promise<readonly string[]> {
 }
 
 /**
- * Creates a lab network. Quorate cannot create networks in Incus, so it borrows one of the bridges that an
- * administrator has assigned to the project. A "claim" reserves that bridge. Claims and networks are stored as records,
- * which are Incus profiles. Profile names are unique, so two processes can neither claim the same bridge nor create two
+ * Creates a lab network. Quorate cannot create networks in Incus, so it claims one of the bridges that an administrator
+ * has assigned to the project. Claims and networks are stored as records, which are Incus profiles with string
+ * properties (`facts`). Profile names are unique, so two processes can neither claim the same bridge nor create two
  * networks with the same name.
  * @throws LabError 'engine/subnet-taken' | 'engine/conflict' | 'engine/refused' if no bridge is free
  */
 export async function createIncusNetwork(api: IncusApi, spec: NetworkSpec, signal: AbortSignal): Promise<FoundNetwork> {
   if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
   const [records, bridges] = await Promise.all([listRecords(api), listProjectBridges(api)]);
-  const overlapping = records.find(
+  const overlappingNetwork = records.find(
     ({ facts, kind }) => kind === 'network' && overlapsAnySubnet(spec.subnet, [facts['subnet'] ?? '']),
   );
-  // A network with the same name is reported as a conflict instead, when its record is created below.
-  if (overlapping !== undefined && overlapping.name !== spec.name)
+  // If the overlapping network also has the same name, creating the record below reports a conflict instead.
+  if (overlappingNetwork !== undefined && overlappingNetwork.name !== spec.name)
     throw new LabError(
       'engine/subnet-taken',
-      `Subnet ${spec.subnet} is already used by ${overlapping.name}. Nothing was created.`,
+      `Subnet ${spec.subnet} is already used by ${overlappingNetwork.name}. Nothing was created.`,
     );
   const bridge = await claimBridge(api, spec.name, bridges, records, signal);
   const labels = { [labelKeys.lab]: spec.lab, [labelKeys.role]: spec.role, ...spec.labels };
@@ -60,7 +63,7 @@ export async function createIncusNetwork(api: IncusApi, spec: NetworkSpec, signa
 /** Claims the first bridge that is unclaimed or whose claim is stale, and returns its name. */
 async function claimBridge(
   api: IncusApi,
-  network: string,
+  networkName: string,
   bridges: readonly string[],
   records: readonly IncusRecord[],
   signal: AbortSignal,
@@ -69,11 +72,11 @@ async function claimBridge(
     const claim = records.find(({ name }) => name === getClaimName(bridge));
     if (claim !== undefined) {
       const isClaimInUse = records.some(({ kind, name }) => kind === 'network' && name === claim.facts['network']);
-      const isClaimRecent = Date.now() - Number(claim.facts['createdAt']) < staleClaimMs;
+      const isClaimRecent = Date.now() - Number(claim.facts['createdAt']) < staleClaimAgeMs;
       if (isClaimInUse || isClaimRecent) continue;
       await removeRecord(api, claim.name);
     }
-    const facts = { network, createdAt: String(Date.now()) };
+    const facts = { network: networkName, createdAt: String(Date.now()) };
     try {
       await createRecord(api, { name: getClaimName(bridge), kind: 'claim', facts, labels: {} }, signal);
       return bridge;
@@ -114,13 +117,12 @@ export async function removeIncusNetwork(
     );
   await removeRecord(api, name);
   await removeRecord(api, getClaimName(network.facts['bridge'] ?? ''));
-  // Also remove leftover records: those of this network's nodes that have no instance, and those of the lab's link
+  // Also remove leftover records: those of nodes in this network whose instance is gone, and those of the lab's link
   // faults.
-  const leftovers = records.filter(
-    ({ kind, isUsed, labels }) =>
-      (kind === 'node' && !isUsed && name in readAddresses(labels)) ||
-      (kind === 'links' && labels[labelKeys.lab] === lab),
-  );
+  const isOrphanedNodeRecord = ({ kind, isUsed, labels }: IncusRecord) =>
+    kind === 'node' && !isUsed && name in readAddresses(labels);
+  const isLinkFaultRecord = ({ kind, labels }: IncusRecord) => kind === 'links' && labels[labelKeys.lab] === lab;
+  const leftovers = records.filter((record) => isOrphanedNodeRecord(record) || isLinkFaultRecord(record));
   for (const record of leftovers) await removeRecord(api, record.name);
 }
 

@@ -3,35 +3,37 @@ import { terminalCredit } from '../../../shared/rpc/terminal-stream.ts';
 import type { TerminalSink } from '../../lib/rpc/handlers.ts';
 
 /**
- * Sends a terminal's output to one attached page of the user interface, with flow control. At most `windowBytes` may be
- * unacknowledged, and the rest is queued. The credit is how many more bytes may be sent now.
+ * Sends a terminal's output to one attached page of the user interface, with flow control. The page first gets the
+ * current screen, and then new output. At most `windowBytes` may be unacknowledged, and the rest is queued. The credit
+ * is how many more bytes may be sent now.
  */
 export class TerminalFeed {
   readonly #sink: TerminalSink;
   #queue: Uint8Array[] = [];
   #queuedBytes = 0;
   #unackedBytes = 0;
-  /** True while nothing may be sent: before the snapshot of the screen has arrived, and after the stream has ended. */
-  #isInactive = true;
-  #end: { readonly error: WireError | null } | null = null;
+  /** False before the current screen has arrived, and after the stream has ended. */
+  #canSend = false;
+  /** Set by `finish`. */
+  #requestedEnd: { readonly error: WireError | null } | null = null;
 
   constructor(sink: TerminalSink) {
     this.#sink = sink;
   }
 
   /**
-   * Whether bytes are waiting for credit, so that the program should be paused. False while the feed waits for its
-   * snapshot.
+   * Whether bytes are waiting for credit, so that the program should be paused. False while the feed waits for the
+   * current screen.
    */
   get isLagging(): boolean {
-    return !this.#isInactive && this.#queuedBytes > 0;
+    return this.#canSend && this.#queuedBytes > 0;
   }
 
-  /** Sends the snapshot of the screen, then everything that was pushed since the feed was created. */
-  begin(snapshot: Uint8Array): void {
-    this.#queue.unshift(snapshot);
-    this.#queuedBytes += snapshot.length;
-    this.#isInactive = false;
+  /** Sends the current screen, then everything that was pushed since the feed was created. */
+  begin(screen: Uint8Array): void {
+    this.#queue.unshift(screen);
+    this.#queuedBytes += screen.length;
+    this.#canSend = true;
     this.#send();
   }
 
@@ -41,7 +43,7 @@ export class TerminalFeed {
     this.#send();
   }
 
-  /** Processes the page's acknowledgement, which returns credit, at most as much as was used. */
+  /** Processes the page's acknowledgement of bytes, which frees credit. */
   ack(byteCount: number): void {
     this.#unackedBytes = Math.max(0, this.#unackedBytes - byteCount);
     this.#send();
@@ -49,27 +51,27 @@ export class TerminalFeed {
 
   /** Ends the page's stream once everything queued has been sent. */
   finish(error: WireError | null): void {
-    this.#end = { error };
+    this.#requestedEnd = { error };
     this.#send();
   }
 
   /** Sends as much of the queue as the credit allows. Once the queue is empty after `finish`, ends the stream. */
   #send(): void {
-    while (!this.#isInactive) {
-      const oldest = this.#queue[0];
-      if (!oldest) break;
+    while (this.#canSend) {
+      const oldestChunk = this.#queue[0];
+      if (!oldestChunk) break;
       const credit = terminalCredit.windowBytes - this.#unackedBytes;
       if (credit <= 0) return;
-      const piece = oldest.subarray(0, credit);
-      if (piece.length === oldest.length) this.#queue.shift();
-      else this.#queue[0] = oldest.subarray(piece.length);
-      this.#queuedBytes -= piece.length;
-      if (piece.length === 0) continue;
-      this.#unackedBytes += piece.length;
-      this.#sink.data(piece);
+      const sendableBytes = oldestChunk.subarray(0, credit);
+      if (sendableBytes.length === oldestChunk.length) this.#queue.shift();
+      else this.#queue[0] = oldestChunk.subarray(sendableBytes.length);
+      this.#queuedBytes -= sendableBytes.length;
+      if (sendableBytes.length === 0) continue;
+      this.#unackedBytes += sendableBytes.length;
+      this.#sink.data(sendableBytes);
     }
-    if (this.#isInactive || !this.#end) return;
-    this.#isInactive = true;
-    this.#sink.end(this.#end.error);
+    if (!this.#canSend || !this.#requestedEnd) return;
+    this.#canSend = false;
+    this.#sink.end(this.#requestedEnd.error);
   }
 }

@@ -15,33 +15,34 @@ const reservedNames =
  * which the shells read before each command.
  */
 export class SharedShellVariables {
-  /** The variables, by lab. A name that was shared earlier and has been dropped has null, so that shells unset it. */
-  readonly #values = new Map<string, ReadonlyMap<string, string | null>>();
-  /** The last write, by lab. Writes run in order, so that a node never ends up with older values. */
-  readonly #lastWrite = new Map<string, Promise<unknown>>();
+  /** The variables, by lab. A variable that is no longer shared has the value null, so that shells unset it. */
+  readonly #variablesByLab = new Map<string, ReadonlyMap<string, string | null>>();
+  /** Writes run in order, so that a node never ends up with older values. */
+  readonly #lastWriteByLab = new Map<string, Promise<unknown>>();
 
   constructor(private readonly engine: Pick<Engine, 'exec'>) {}
 
   /** Replaces a lab's variables in memory. Returns whether anything has changed. */
   set(lab: string, values: ReadonlyMap<string, string>): boolean {
-    const before = this.#values.get(lab) ?? new Map<string, null>();
-    const updated = new Map<string, string | null>([...before.keys()].map((name) => [name, null]));
+    const previous = this.#variablesByLab.get(lab) ?? new Map<string, null>();
+    // All previous variables start as dropped, and those that are still shared get their value again.
+    const updated = new Map<string, string | null>([...previous.keys()].map((name) => [name, null]));
     for (const [name, value] of values) if (!reservedNames.test(name)) updated.set(name, value);
-    this.#values.set(lab, updated);
-    return [...updated].some(([name, value]) => before.get(name) !== value);
+    this.#variablesByLab.set(lab, updated);
+    return [...updated].some(([name, value]) => previous.get(name) !== value);
   }
 
   /** Writes the lab's current variables into a node, if there are any. @throws LabError if they cannot be written */
   write(lab: string, nodeId: string): Promise<void> {
-    const write = async () => {
-      const values = this.#values.get(lab);
+    const writeNow = async () => {
+      const values = this.#variablesByLab.get(lab);
       if (values === undefined || values.size === 0) return;
       const stdin = buildValuesScript(values, randomUUID());
       const { exitCode, stderr } = await this.engine.exec(nodeId, writeValuesCommand, { timeout: 10_000, stdin });
       if (exitCode !== 0) throw new LabError('command/failed', stderr.trim() || `Exit code ${exitCode}.`);
     };
-    const writing = (this.#lastWrite.get(lab) ?? Promise.resolve()).then(write, write);
-    this.#lastWrite.set(lab, writing);
-    return writing;
+    const queuedWrite = (this.#lastWriteByLab.get(lab) ?? Promise.resolve()).then(writeNow, writeNow);
+    this.#lastWriteByLab.set(lab, queuedWrite);
+    return queuedWrite;
   }
 }

@@ -16,6 +16,6 @@ export const getBytePathFolder = (path: Buffer): Buffer => fromLatin1(dirname(to
 /** Resolves the symbolic links in a path, which must exist. */
 export const resolveBytePath = (path: Buffer): Buffer => realpathSync.native(path, 'buffer');
 
-/** Resolves the symbolic links in a path's folder. The last name stays as it is, and need not exist. */
+/** Resolves the symbolic links in a path's folder. The last component stays as it is, and need not exist. */
 export const resolveBytePathFolder = (path: Buffer): Buffer =>
   joinBytePath(resolveBytePath(getBytePathFolder(path)), fromLatin1(basename(toLatin1(path))));

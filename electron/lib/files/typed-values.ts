@@ -1,12 +1,14 @@
 import type { Setting } from '../../../shared/model/request.ts';
 
 /**
- * Returns a YAML value as a setting without losing its spelling. YAML parses `10.10`, `0640` and `True` as 10.1, 640
- * and true, but only the setting knows whether it is text. So a value stays text unless its number or boolean is
- * printed exactly as it was written.
+ * Converts a YAML value to a setting without losing its spelling. YAML parses `10.10`, `0640` and `True` as 10.1, 640
+ * and true, which would corrupt a text setting. So the source text is returned, unless the parsed number or boolean
+ * prints as exactly that text.
  */
-export const preserveSpelling = (value: unknown, text: string): Setting =>
-  (typeof value === 'number' || typeof value === 'boolean') && String(value) === text ? value : text;
+export const preserveSpelling = (parsedValue: unknown, sourceText: string): Setting =>
+  (typeof parsedValue === 'number' || typeof parsedValue === 'boolean') && String(parsedValue) === sourceText
+    ? parsedValue
+    : sourceText;
 
 /**
  * Parses `true` and `false`, 1 and 0, and the YAML 1.1 words `yes`, `no`, `on` and `off`, which people type everywhere.

@@ -7,15 +7,18 @@ import type { NetworkRole } from '../../core/recipes/recipe.ts';
  * The lab's networks are internal (no route to the outside), because the daemon would otherwise download lists of
  * instance types and images.
  */
-const management = { role: 'mgmt', title: 'Management', internal: true } as const;
-const api = { role: 'api', title: 'API', internal: true } as const;
+const managementNetwork = { role: 'mgmt', title: 'Management', internal: true } as const;
+const apiNetwork = { role: 'api', title: 'API', internal: true } as const;
 
 /** The name and addresses of a node in an LXD or Incus lab. */
 export type LxdNode = NodeAddresses;
 
-/** Returns the networks of the lab: the management network, and one for the API if the setting `separate` is on. */
+/**
+ * Returns the networks of the lab: the management network, which carries the cluster's traffic, and one for the API if
+ * the setting `separate` is on.
+ */
 export function lxdNetworks({ settings }: Pick<LabRequest, 'settings'>): readonly NetworkRole[] {
-  return settings['separate'] === true ? [management, api] : [management];
+  return settings['separate'] === true ? [managementNetwork, apiNetwork] : [managementNetwork];
 }
 
 /** Returns the node's address for cluster traffic. */
@@ -25,9 +28,10 @@ export const clusterAddress = ({ address }: LxdNode) => address['mgmt'] ?? '';
 export const apiAddress = ({ address }: LxdNode) => address['api'] ?? null;
 
 /**
- * The capabilities that the cluster, bridges and pools require. Each was tested, see `resources/images/lxd/README.md`.
+ * The capabilities that LXD needs for its cluster, bridges and storage pools. Each was tested, see
+ * `resources/images/lxd/README.md`.
  */
-const needs: readonly NodeCapability[] = [
+const baseCapabilities: readonly NodeCapability[] = [
   'net-admin',
   'net-raw',
   'net-settings',
@@ -41,13 +45,16 @@ export function lxdNode(request: LabRequest, image: string): NodeKind {
   return {
     image,
     networks: lxdNetworks(request),
-    needs: request.settings['instances'] === true ? [...needs, 'containers'] : needs,
+    needs: request.settings['instances'] === true ? [...baseCapabilities, 'containers'] : baseCapabilities,
     pids: 1024,
     // `/var/lib/lxd` or `/var/lib/incus`. It is kept when an upgrade replaces the container.
     data: `/var/lib/${request.recipe}`,
-    environment: (addresses) => ({
-      QUORATE_MGMT: clusterAddress(addresses),
-      ...(apiAddress(addresses) === null ? {} : { QUORATE_API: apiAddress(addresses) ?? '' }),
-    }),
+    environment: (addresses) => {
+      const separateApiAddress = apiAddress(addresses);
+      return {
+        QUORATE_MGMT: clusterAddress(addresses),
+        ...(separateApiAddress === null ? {} : { QUORATE_API: separateApiAddress }),
+      };
+    },
   };
 }

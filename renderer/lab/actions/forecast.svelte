@@ -7,11 +7,14 @@
   interface Props {
     forecast: PromotionForecast;
     /** What else the action does, in whole sentences. */
-    also: string | undefined;
+    otherEffects: string | undefined;
   }
-  let { forecast, also }: Props = $props();
+  let { forecast, otherEffects }: Props = $props();
 
-  const effects = $derived([...forecast.effects, ...(also === undefined || also === '' ? [] : [also])]);
+  const effects = $derived([
+    ...forecast.effects,
+    ...(otherEffects === undefined || otherEffects === '' ? [] : [otherEffects]),
+  ]);
 </script>
 
 {#if effects.length > 0}

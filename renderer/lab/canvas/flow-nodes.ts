@@ -11,19 +11,19 @@ export interface FlowNodeInputs {
   readonly cards: ReadonlyMap<string, NodeCardModel>;
   readonly positions: ReadonlyMap<string, WorldPoint>;
   readonly selected: readonly string[];
-  /** Size of a node in world units. */
+  /** In the canvas's own units, before zooming. */
   readonly box: BoxSize;
 }
 
 /**
- * Builds xyflow's nodes, in the order of the cards. An unchanged node keeps its object from `before`, because xyflow
- * redraws every new object. Nodes with problems are stacked above the others, and selected nodes above all.
+ * Builds xyflow's nodes, in the order of the cards. An unchanged node keeps its previous object, because xyflow redraws
+ * every new object. Nodes that do not run are stacked above the running ones, and selected nodes above all.
  */
 export function buildFlowNodes(
   { cards, positions, selected, box }: FlowNodeInputs,
-  before: readonly CardNode[],
+  previousNodes: readonly CardNode[],
 ): CardNode[] {
-  const previousById = new Map(before.map((node) => [node.id, node]));
+  const previousById = new Map(previousNodes.map((node) => [node.id, node]));
   return [...cards.values()].map((card) => {
     const isSelected = selected.includes(card.name);
     const unselectedZIndex = card.state === 'running' ? 1 : 2;
@@ -39,13 +39,13 @@ export function buildFlowNodes(
     };
     const previous = previousById.get(card.name);
     if (previous === undefined) return node;
-    if (isSame(previous, node)) return previous;
+    if (rendersAlike(previous, node)) return previous;
     // Reuse the `data` object, so that the card is not redrawn when its node only moves.
     return previous.data.card === card ? { ...node, data: previous.data } : node;
   });
 }
 
-function isSame(one: CardNode, other: CardNode): boolean {
+function rendersAlike(one: CardNode, other: CardNode): boolean {
   return (
     one.data.card === other.data.card &&
     one.position.x === other.position.x &&

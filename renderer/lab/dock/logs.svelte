@@ -15,7 +15,7 @@
   const lab = getLab();
   const logsState = getLogs();
   // `targetQuote` is a warning's quote of a log line that the user asked to see, or null.
-  const { node, file, level, text, targetQuote: targetQuote } = $derived(logsState);
+  const { node, file, level, text, targetQuote } = $derived(logsState);
   let loadedLogs = $state.raw<LogBatch | null>(null);
   let error = $state.raw<WireError | null>(null);
 

@@ -33,66 +33,73 @@
     node: NodeView;
     tasks: NodeTasks;
     actions: ActionTasks;
-    breaks: BreakState;
+    breakMenu: BreakState;
     onOpenShell: (node: string) => void;
-    onTry: (node: string, command: string) => void;
-    /** How the lab was created, including the files (`documents`) that it was created from. */
-    made: LabOrigin;
-    onDocument: (name: string) => void;
+    onRunCommand: (node: string, command: string) => void;
+    /** How the lab was created, including the files that it was created from. */
+    origin: LabOrigin;
+    onOpenDocument: (name: string) => void;
   }
-  let { node, tasks, actions, made, breaks, onOpenShell, onTry, onDocument }: Props = $props();
+  let { node, tasks, actions, origin, breakMenu, onOpenShell, onRunCommand, onOpenDocument }: Props = $props();
 
   const lab = getLab();
   const words = labWords.node;
   const replicaRows = $derived(lab.view === null ? [] : listReplicaRows(lab.view, node.name));
-  /** The replica whose details are shown: that of the selected database, or else the first that the node really has. */
-  const chosenRow = $derived(
+  /**
+   * The replica whose details are shown: that of the selected database, or else the first that exists. A row has the
+   * kind `none` if the node has no replica of its database.
+   */
+  const selectedRow = $derived(
     replicaRows.find((row) => row.database.id === lab.database) ??
       replicaRows.find((row) => row.replica.kind !== 'none'),
   );
   /** The product's record of this node as a member, but only if it has facts or a message to show. */
   const member = $derived(
-    lab.view?.members.find(({ name, facts, message }) => name === node.name && (facts ?? message) !== undefined),
+    lab.view?.members.find(
+      ({ name, facts, message }) => name === node.name && (facts !== undefined || message !== undefined),
+    ),
   );
   const services = $derived(lab.view === null ? [] : listServiceFacts(lab.view, node, replicaRows));
-  const consoleCommands = $derived(
+  const recipeCommands = $derived(
     node.auxiliary === undefined ? lab.recipe?.console : lab.recipe?.auxiliaryConsole?.[node.auxiliary],
   );
   const containerFacts = $derived(listContainerFacts(lab.name, node));
-  const commands = $derived(node.state === 'running' && lab.past.shownTime === null ? (consoleCommands ?? []) : []);
-  const nodeDocuments = $derived(made.documents.filter((one) => one.node === node.name));
-  // If the replica is unresponsive, its facts come from its last response, and this note says when that was.
-  const lastKnown = $derived(
-    chosenRow === undefined || chosenRow.replica.answers || chosenRow.replica.observedAt === null
+  const canRunCommands = $derived(node.state === 'running' && lab.past.shownTime === null);
+  const suggestedCommands = $derived(canRunCommands ? (recipeCommands ?? []) : []);
+  const nodeDocuments = $derived(origin.documents.filter((one) => one.node === node.name));
+  // Set if the replica has become unresponsive. Its facts then come from its last response, and this note says when
+  // that was.
+  const lastResponseNote = $derived(
+    selectedRow === undefined || selectedRow.replica.answers || selectedRow.replica.observedAt === null
       ? null
-      : labWords.past.lastKnown(chosenRow.replica.observedAt, findIncidentParticiple(lab.cards.get(node.name))),
+      : labWords.past.lastKnown(selectedRow.replica.observedAt, findIncidentParticiple(lab.cards.get(node.name))),
   );
 </script>
 
-<NodeHead {node} {tasks} {actions} breakState={breaks} {onOpenShell} />
+<NodeHead {node} {tasks} {actions} breakState={breakMenu} {onOpenShell} />
 
 <BadLinks node={node.name} />
 
 {#if replicaRows.length > 0}
   <Section title={words.replicas}>
-    <Replicas node={node.name} rows={replicaRows} selectedDatabaseId={chosenRow?.database.id} />
+    <Replicas node={node.name} rows={replicaRows} selectedDatabaseId={selectedRow?.database.id} />
   </Section>
 {/if}
 
 <ReplicationLinks node={node.name} />
 
-{#if chosenRow !== undefined}
-  <Section title={words.on(chosenRow.database.short, node.name)} isStale={lastKnown !== null}>
-    {#snippet note()}{#if lastKnown !== null}{lastKnown}{:else}<Age
-          observedAt={chosenRow.replica.observedAt}
+{#if selectedRow !== undefined}
+  <Section title={words.on(selectedRow.database.short, node.name)} isStale={lastResponseNote !== null}>
+    {#snippet note()}{#if lastResponseNote !== null}{lastResponseNote}{:else}<Age
+          observedAt={selectedRow.replica.observedAt}
         />{/if}{/snippet}
-    {#if chosenRow.replica.kind === 'none'}
+    {#if selectedRow.replica.kind === 'none'}
       <p class="sub">{words.noCopy(node.name)}</p>
-    {:else if chosenRow.replica.observedAt === null && !chosenRow.replica.answers}
-      <p class="sub">{(chosenRow.replica.asking ? words.asking : words.never)(node.name)}</p>
+    {:else if selectedRow.replica.observedAt === null && !selectedRow.replica.answers}
+      <p class="sub">{(selectedRow.replica.asking ? words.asking : words.never)(node.name)}</p>
     {:else}
-      {#if lastKnown !== null}<p class="sub after">{labWords.past.noLonger}</p>{/if}
-      {@const facts = listReplicaFacts(chosenRow.replica, chosenRow.database)}
+      {#if lastResponseNote !== null}<p class="sub after">{labWords.past.noLonger}</p>{/if}
+      {@const facts = listReplicaFacts(selectedRow.replica, selectedRow.database)}
       <Facts facts={facts.main} more={facts.more} />
     {/if}
   </Section>
@@ -103,11 +110,11 @@
 {/if}
 
 {#if member !== undefined}
-  {@const isOld = !member.answers && member.observedAt !== null}
+  {@const isMemberStale = !member.answers && member.observedAt !== null}
   <Section
     title={words.memberTitle}
-    note={isOld ? labWords.past.lastKnown(member.observedAt ?? 0, null) : member.source}
-    isStale={isOld}
+    note={isMemberStale ? labWords.past.lastKnown(member.observedAt ?? 0, null) : member.source}
+    isStale={isMemberStale}
   >
     <Facts facts={listMemberFacts(member)} />
   </Section>
@@ -123,15 +130,15 @@
 {#if nodeDocuments.length > 0}<Documents
     title={labWords.made.gave}
     documents={nodeDocuments}
-    onOpen={onDocument}
+    onOpen={onOpenDocument}
   />{/if}
 
 <Section title={words.container}>
   <Facts facts={containerFacts.main} more={containerFacts.more} />
 </Section>
 
-{#if commands.length > 0}
-  <TryCommands node={node.name} {commands} {onTry} />{/if}
+{#if suggestedCommands.length > 0}
+  <TryCommands node={node.name} commands={suggestedCommands} onTry={onRunCommand} />{/if}
 
 <style>
   .after {

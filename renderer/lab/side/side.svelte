@@ -66,16 +66,7 @@
         onBreakNode={breakMenu.open}
       />{/key}
   {:else if node !== undefined}
-    <SideNode
-      {node}
-      {tasks}
-      {actions}
-      made={origin}
-      breaks={breakMenu}
-      {onOpenShell}
-      onTry={onRunCommand}
-      onDocument={onOpenDocument}
-    />
+    <SideNode {node} {tasks} {actions} {origin} {breakMenu} {onOpenShell} {onRunCommand} {onOpenDocument} />
   {:else if pastTime !== null && lab.node !== null}
     <p class="wait">{labWords.past.notThere(lab.node, pastTime)}</p>
   {:else if lab.nodes.length > 1}

@@ -2,8 +2,10 @@ import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { bundlePrograms } from '../bundle.mjs';
 
-const programs = { oaconfig: 'src/oaconfig.ts', 'oa-agent': 'src/agent.ts' };
+const entryPointsByProgram = { oaconfig: 'src/oaconfig.ts', 'oa-agent': 'src/agent.ts' };
 
-export const buildNodePrograms = () => bundlePrograms(dirname(fileURLToPath(import.meta.url)), programs);
+/** Bundles the programs that run in the nodes of the openATTIC image. */
+export const buildNodePrograms = () => bundlePrograms(dirname(fileURLToPath(import.meta.url)), entryPointsByProgram);
 
-if (process.argv[1] === fileURLToPath(import.meta.url)) await buildNodePrograms();
+const isRunAsScript = process.argv[1] === fileURLToPath(import.meta.url);
+if (isRunAsScript) await buildNodePrograms();

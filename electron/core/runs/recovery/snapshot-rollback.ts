@@ -6,17 +6,20 @@ import { isProofSnapshot, needsSnapshotRestore } from '../snapshots/proof-snapsh
 import { planRestore, removeProofSnapshotStep } from '../snapshots/restore.ts';
 
 /**
- * Plans what `quorate finish` does after an interrupted restore or proof. If necessary the lab is restored from the
- * snapshot, so nodes that were stopped when it was taken stay stopped. Returns null if neither was interrupted.
+ * Plans what `quorate finish` does after an interrupted snapshot restore or an interrupted proof, and returns null if
+ * there was neither. The plan restores the snapshot, so nodes that were stopped when it was taken stay stopped. If a
+ * proof needs no restore, the plan only removes its snapshot.
  */
 export async function planSnapshotRollback(deps: RunsDeps, lab: string): Promise<RunPlan | null> {
   const snapshots = await deps.engine.snapshots.list(lab);
   const snapshot = snapshots.find(({ underWay }) => underWay === 'restore') ?? snapshots.find(isProofSnapshot);
   if (snapshot === undefined) return null;
   const title = finishRestoreTitle(lab, snapshot.name);
-  // A proof takes a snapshot before it kills nodes. Restoring that snapshot can be skipped in two cases:
-  // - The proof has killed nothing: its snapshot is still being taken, or is already partly removed.
-  // - The proof has recorded each kill, so a kill can be undone directly.
+  // A proof takes a snapshot before it kills nodes, and removes it at the end. Restoring it can be skipped in three
+  // cases:
+  // - The snapshot is still being taken, so nothing was killed yet.
+  // - The snapshot is incomplete, because its removal has begun.
+  // - The proof has recorded each kill, so the kills can be undone directly.
   const canSkipRestore =
     isProofSnapshot(snapshot) &&
     (snapshot.underWay === 'take' || !isSnapshotComplete(snapshot) || !needsSnapshotRestore(snapshot));
@@ -29,6 +32,7 @@ export async function planSnapshotRollback(deps: RunsDeps, lab: string): Promise
     snapshot: snapshot.name,
     steps,
     replan: () => Promise.resolve(steps),
+    // No terminals are closed.
     closeTerminals: () => 0,
   };
 }

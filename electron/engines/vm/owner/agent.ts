@@ -10,10 +10,10 @@ import { OwnerApiError } from './api-error.ts';
 /** The timeout of one connection attempt. The agent responds once the node has booted. */
 const attemptTimeoutMs = 30_000;
 /**
- * The timeout of the first attempts after resuming from saved memory, when the saved SSH session can leave an attempt
- * without a response. Later attempts get longer, for slow machines.
+ * The timeout of the first attempts after the machine has resumed from saved memory. It is short, because the SSH
+ * session in that memory can leave an attempt without a response. Later attempts get longer, for slow machines.
  */
-const resumedTimeoutMs = 5000;
+const attemptAfterResumeTimeoutMs = 5000;
 /** The longest command line that the agent accepts (Dropbear's `MAX_CMD_LEN`), less a margin. */
 const maxCommandLineChars = 8_900;
 
@@ -26,16 +26,18 @@ export interface MachineCommand {
 }
 
 /**
- * The client of the agent in a virtual machine, an SSH server (Dropbear) on a serial port. It therefore runs commands
- * even while the machine has no network. Reconnects when the connection breaks.
+ * The client of the agent in a virtual machine. The agent is an SSH server (Dropbear) on a serial port, so it runs
+ * commands even while the machine has no network. The client reconnects when the connection breaks.
  */
 export class MachineAgent {
   #client: Promise<Client> | null = null;
   #isClosed = false;
-  /** Set by `whileResuming`. The next connection waits for this promise, and clears it. */
-  #resuming: Promise<unknown> | null = null;
+  /**
+   * Settles when the machine has resumed from saved memory. The next connection waits for it, and resets it to null.
+   */
+  #pendingResume: Promise<unknown> | null = null;
 
-  /** @param socketPath the host side of the serial port @param key private key in OpenSSH format */
+  /** @param socketPath the host side of the serial port @param privateKey in OpenSSH format */
   constructor(
     private readonly socketPath: string,
     private readonly key: string,
@@ -46,7 +48,7 @@ export class MachineAgent {
    * only ends when the machine finds nothing connected to its serial port.
    */
   async whileResuming(resuming: Promise<void>): Promise<void> {
-    this.#resuming = Promise.allSettled([resuming]);
+    this.#pendingResume = Promise.allSettled([resuming]);
     await resuming;
   }
 
@@ -57,6 +59,7 @@ export class MachineAgent {
 
   /**
    * Starts a command through the guest's launcher (`resources/vm/exec`), and returns the SSH channel with its streams.
+   * The launcher receives the command as a script: as an argument with a terminal, and on stdin without one.
    */
   async start(command: MachineCommand): Promise<ClientChannel> {
     const { tty } = command;
@@ -66,15 +69,15 @@ export class MachineAgent {
     const commandLine = formatShellLine(['exec', '/lib/modules/quorate/exec', ...(tty ? [script] : [])]);
     if (commandLine.length > maxCommandLineChars)
       throw new OwnerApiError(400, 'The command is too long for a terminal of a virtual machine.');
-    const channel = await this.#open(commandLine, tty);
-    // Without a terminal, the script goes through stdin, preceded by its length, so it can have any size.
+    const channel = await this.#openChannel(commandLine, tty);
+    // On stdin, the script is preceded by its length, so it can have any size.
     if (!tty) channel.write(`${Buffer.byteLength(script)}\n${script}`);
     return channel;
   }
 
   /**
    * Runs a command without a terminal to completion.
-   * @param output receives stdout, which is then not collected. It is not closed
+   * @param output if given, stdout is streamed to it instead of being returned. The stream is left open
    */
   async run(
     argv: readonly string[],
@@ -87,7 +90,7 @@ export class MachineAgent {
     let code = killedExitCode;
     channel.on('exit', (exitCode: number | null) => (code = exitCode ?? killedExitCode));
     const stdoutChunks: Buffer[] = [];
-    if (output === undefined) channel.on('data', (piece: Buffer) => stdoutChunks.push(piece));
+    if (output === undefined) channel.on('data', (chunk: Buffer) => stdoutChunks.push(chunk));
     else {
       // If `output` closes early, discard the rest, because a channel only closes when its output has been read.
       const discardOutput = () => channel.unpipe().resume().close();
@@ -101,15 +104,18 @@ export class MachineAgent {
     return { code, stdout: Buffer.concat(stdoutChunks), stderr: await stderrText };
   }
 
-  /** Corrects the guest's clock, which did not advance while the machine was paused. See `resources/vm/wake`. */
+  /**
+   * Corrects the guest's clock, which did not advance while the machine was paused, and gives the guest a new random
+   * seed. See `resources/vm/wake`.
+   */
   async wake(): Promise<void> {
-    // The current time in seconds, and a random seed.
-    const argv = [String(Math.round(Date.now() / 1000)), randomBytes(32).toString('hex')];
-    const { code, stderr } = await this.run(['/lib/modules/quorate/wake', ...argv]);
+    const nowSeconds = String(Math.round(Date.now() / 1000));
+    const randomSeed = randomBytes(32).toString('hex');
+    const { code, stderr } = await this.run(['/lib/modules/quorate/wake', nowSeconds, randomSeed]);
     if (code !== 0) throw new Error(`The clock could not be set (exit code ${code}). ${stderr}`.trim());
   }
 
-  /** Closes the connection for good, when the machine exits or is to continue from its saved memory. */
+  /** Closes the connection for good. Called when the machine exits, or before it is restarted from its saved memory. */
   close(): void {
     this.#isClosed = true;
     void this.#client?.then((client) => client.destroy()).catch(() => undefined);
@@ -119,20 +125,20 @@ export class MachineAgent {
    * Opens an exec channel, with retries: Dropbear 2022.83 sometimes closes a new channel before starting its command,
    * if another command exits at that moment.
    */
-  async #open(commandLine: string, tty: boolean, retries = 5): Promise<ClientChannel> {
+  async #openChannel(commandLine: string, tty: boolean, retriesLeft = 5): Promise<ClientChannel> {
     const connection = this.#getClient();
     const client = await connection;
     try {
       return await new Promise((resolve, reject) => {
-        client.exec(commandLine, tty ? { pty: { term: 'xterm' } } : {}, (error, opened) =>
-          error ? reject(error) : resolve(opened),
+        client.exec(commandLine, tty ? { pty: { term: 'xterm' } } : {}, (error, channel) =>
+          error ? reject(error) : resolve(channel),
         );
       });
     } catch (error) {
       // Do not retry if the connection broke, because the command may have started.
       const hasConnectionBroken = this.#client !== connection;
-      if (retries === 0 || hasConnectionBroken) throw error;
-      return this.#open(commandLine, tty, retries - 1);
+      if (retriesLeft === 0 || hasConnectionBroken) throw error;
+      return this.#openChannel(commandLine, tty, retriesLeft - 1);
     }
   }
 
@@ -147,18 +153,19 @@ export class MachineAgent {
   /** Tries to connect until an attempt succeeds or `close` is called. */
   async #connect(): Promise<Client> {
     let lastError = 'no response';
-    const resuming = this.#resuming;
-    this.#resuming = null;
+    const resuming = this.#pendingResume;
+    this.#pendingResume = null;
     await resuming;
     const startedAt = Date.now();
-    const minTimeoutMs = resuming === null ? attemptTimeoutMs : resumedTimeoutMs;
+    const hasJustResumed = resuming !== null;
+    const minTimeoutMs = hasJustResumed ? attemptAfterResumeTimeoutMs : attemptTimeoutMs;
     for (;;) {
       if (this.#isClosed) throw new OwnerApiError(409, `The node is not running (${lastError}).`);
       try {
         const elapsedMs = Date.now() - startedAt;
         // After a resume, the timeout starts short and grows with the time already spent.
         const timeoutMs = Math.min(Math.max(minTimeoutMs, elapsedMs), attemptTimeoutMs);
-        return await this.#attempt(timeoutMs);
+        return await this.#attemptConnection(timeoutMs);
       } catch (error) {
         lastError = (error as Error).message;
         await setTimeout(50);
@@ -166,7 +173,7 @@ export class MachineAgent {
     }
   }
 
-  #attempt(readyTimeout: number): Promise<Client> {
+  #attemptConnection(timeoutMs: number): Promise<Client> {
     return new Promise((resolve, reject) => {
       const client = new Client();
       const fail = (error: Error) => {
@@ -179,18 +186,18 @@ export class MachineAgent {
         client.on('close', () => (this.#client = null));
         resolve(client);
       });
-      const sock = connect(this.socketPath);
-      sock.on('error', fail);
-      client.connect({ sock, username: 'root', privateKey: this.key, readyTimeout });
+      const socket = connect(this.socketPath);
+      socket.on('error', fail);
+      client.connect({ sock: socket, username: 'root', privateKey: this.key, readyTimeout: timeoutMs });
     });
   }
 }
 
 /** Builds the shell script that `resources/vm/exec` evaluates: the environment, then the arguments. */
 function buildScript({ argv, environment }: MachineCommand): string {
-  const variables = environment.map((assignment) => {
+  const exportLines = environment.map((assignment) => {
     const equalsIndex = assignment.indexOf('=');
     return `export ${assignment.slice(0, equalsIndex)}=${formatShellLine([assignment.slice(equalsIndex + 1)])}\n`;
   });
-  return `${variables.join('')}set -- ${formatShellLine(argv)}\n`;
+  return `${exportLines.join('')}set -- ${formatShellLine(argv)}\n`;
 }

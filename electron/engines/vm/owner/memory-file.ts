@@ -6,7 +6,7 @@ import { text } from 'node:stream/consumers';
 import { setTimeout } from 'node:timers/promises';
 import { connectToQemuSocket, type QmpClient } from './qmp.ts';
 
-interface Migration {
+interface MigrationInfo {
   readonly status?: string;
   readonly 'error-desc'?: string;
 }
@@ -20,12 +20,15 @@ export async function saveMemory(qmp: QmpClient, folder: string, file: string): 
   const socketName = 'save.sock';
   const server = createServer({ pauseOnConnect: true }).listen(`${folder}/${socketName}`);
   try {
-    const written = new Promise<Socket>((resolve) => server.once('connection', resolve)).then((socket) =>
-      copy(socket, 'to', file),
+    const fileWritten = new Promise<Socket>((resolve) => server.once('connection', resolve)).then((socket) =>
+      copyWithCat(socket, 'to', file),
     );
     // Lift QEMU's default limit of 128 MiB/s, which is meant for real networks.
     await qmp.run('migrate-set-parameters', { 'max-bandwidth': 2 ** 40, 'downtime-limit': 60_000 });
-    await Promise.all([written, qmp.run('migrate', { uri: `unix:${socketName}` }).then(() => waitForMigration(qmp))]);
+    await Promise.all([
+      fileWritten,
+      qmp.run('migrate', { uri: `unix:${socketName}` }).then(() => waitForMigration(qmp)),
+    ]);
   } finally {
     server.close();
   }
@@ -36,24 +39,24 @@ export async function loadMemory(qmp: QmpClient, folder: string, file: string): 
   const socketName = 'load.sock';
   await qmp.run('migrate-incoming', { uri: `unix:${socketName}` });
   const socket = await connectToQemuSocket(`${folder}/${socketName}`, () => Promise.resolve(true));
-  await copy(socket, 'from', file);
+  await copyWithCat(socket, 'from', file);
   await waitForMigration(qmp);
   await rm(`${folder}/${socketName}`, { force: true });
 }
 
 /**
- * Copies between a socket and a file with `cat`. A child process is used because this one has a single thread for all
- * machines, which would stall meanwhile.
+ * Copies from a socket `to` a file, or `from` a file into a socket. It uses `cat` in a child process, because the owner
+ * process has a single thread for all machines, which the copy would stall.
  */
-async function copy(socket: Socket, direction: 'to' | 'from', path: string): Promise<void> {
+async function copyWithCat(socket: Socket, direction: 'to' | 'from', path: string): Promise<void> {
   const file = await open(path, direction === 'to' ? 'w' : 'r', 0o600);
   try {
     const stdinAndStdout = direction === 'to' ? [socket, file.fd] : [file.fd, socket];
     const child = spawn('cat', { stdio: [...stdinAndStdout, 'pipe'] });
     // The child has its own copy of the socket.
     socket.destroy();
-    const [[code], errors] = await Promise.all([once(child, 'close'), child.stderr && text(child.stderr)]);
-    if (code !== 0) throw new Error(`The memory could not be copied ${direction} ${path}: ${errors?.trim()}`);
+    const [[exitCode], stderrText] = await Promise.all([once(child, 'close'), child.stderr && text(child.stderr)]);
+    if (exitCode !== 0) throw new Error(`The memory could not be copied ${direction} ${path}: ${stderrText?.trim()}`);
   } finally {
     await file.close();
   }
@@ -65,10 +68,10 @@ async function copy(socket: Socket, direction: 'to' | 'from', path: string): Pro
  */
 async function waitForMigration(qmp: QmpClient): Promise<void> {
   for (;;) {
-    const { status, 'error-desc': why } = await qmp.run<Migration>('query-migrate');
+    const { status, 'error-desc': errorDescription } = await qmp.run<MigrationInfo>('query-migrate');
     if (status === 'completed') return;
     if (status === 'failed' || status === 'cancelled')
-      throw new Error(why ?? `The memory could not be copied: ${status}`);
+      throw new Error(errorDescription ?? `The memory could not be copied: ${status}`);
     await setTimeout(10);
   }
 }

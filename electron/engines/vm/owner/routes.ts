@@ -24,7 +24,7 @@ export interface OwnerRoutesDependencies {
   readonly nodes: MachineNodes;
   readonly saved: SavedNodes;
   readonly volumes: MachineVolumes;
-  /** Tags of the container images that have a disk. */
+  /** Lists the tags of the container images that have been converted to a disk for virtual machines. */
   readonly imageTags: () => Promise<readonly string[]>;
   readonly version: OwnerVersion;
   /** Exits this process. The machines keep running. */
@@ -41,9 +41,9 @@ const defaultStopGraceSeconds = 10;
 const zeroTime = '0001-01-01T00:00:00Z';
 
 /**
- * Builds the routes of the owner process (the daemon that runs all virtual machines): the subset of the Docker API that
- * `docker/*.ts` uses. A "container" is a virtual machine node. An "image" is either the disk of a container image or a
- * saved node, which `/commit` creates for a snapshot.
+ * Builds the routes of the owner process: the subset of the Docker API that `docker/*.ts` uses. A "container" is a
+ * virtual machine node. An "image" is either the disk of a container image, or a saved node, which `/commit` creates
+ * for a snapshot.
  * In a path, `:id` matches one segment and `*id` one or more. A handler's result is sent as JSON, and `void` gives an
  * empty response.
  */
@@ -104,8 +104,8 @@ export function buildOwnerRoutes({
     'POST /networks/create': ({ body }) => networks.create(body<NetworkBody>()),
     'DELETE /networks/:id': ({ parameters: { id = '' } }) => networks.remove(id),
     'POST /networks/:id/connect': ({ parameters: { id = '' }, body }) => {
-      const { Container: name, EndpointConfig: config } = body<ConnectBody>();
-      return nodes.require(name).connect(id, config?.IPAMConfig?.IPv4Address ?? '');
+      const { Container: nodeName, EndpointConfig: config } = body<ConnectBody>();
+      return nodes.require(nodeName).connect(id, config?.IPAMConfig?.IPv4Address ?? '');
     },
     'POST /networks/:id/disconnect': ({ parameters: { id = '' }, body }) =>
       nodes.require(body<ConnectBody>().Container).disconnect(id),
@@ -132,8 +132,8 @@ export function buildOwnerRoutes({
       return { Id: id };
     },
     'GET /images/json': async ({ query }) => {
-      const disks = (await imageTags()).map((tag) => ({ Id: tag, RepoTags: [tag], Labels: {} }));
-      return [...disks, ...saved.list()].filter(({ Labels: labels }) => matchesLabelFilter(labels, query));
+      const diskImages = (await imageTags()).map((tag) => ({ Id: tag, RepoTags: [tag], Labels: {} }));
+      return [...diskImages, ...saved.list()].filter(({ Labels: labels }) => matchesLabelFilter(labels, query));
     },
     'GET /images/*id/json': ({ parameters: { id = '' } }) => saved.get(id),
     'GET /images/*id/history': ({ parameters: { id = '' } }) => saved.history(id),
@@ -173,7 +173,8 @@ async function readStats(machine: QemuMachine | null): Promise<object> {
 
 /** Describes a node in the format of `GET /containers/{id}/json`, with the fields that `docker/*.ts` reads. */
 function describeContainer({ stored, status }: MachineNode): object {
-  const networks = stored.interfaces.filter(({ network }) => !stored.cut.includes(network));
+  const { cut: disconnectedNetworks } = stored;
+  const connectedInterfaces = stored.interfaces.filter(({ network }) => !disconnectedNetworks.includes(network));
   return {
     Id: stored.id,
     Name: `/${stored.name}`,
@@ -190,7 +191,7 @@ function describeContainer({ stored, status }: MachineNode): object {
     HostConfig: { Memory: stored.memoryMiB * 1024 * 1024 },
     NetworkSettings: {
       Networks: Object.fromEntries(
-        networks.map(({ network, cidr }) => {
+        connectedInterfaces.map(({ network, cidr }) => {
           const address = cidr.replace(/\/.*/, '');
           return [network, { IPAddress: address, IPAMConfig: { IPv4Address: address } }];
         }),

@@ -19,7 +19,7 @@ export interface PeerRequest {
   readonly tls: TlsFiles | null;
   readonly method: string;
   readonly params: Json;
-  /** The timeout in milliseconds. Connecting may take half of it. */
+  /** Connecting may take half of this time. */
   readonly timeout: number;
 }
 
@@ -30,18 +30,22 @@ export interface PeerRequest {
  */
 export async function requestFromPeer(request: PeerRequest): Promise<Json> {
   const { sockets, address, tls, method, params, timeout: timeoutMs } = request;
-  const context = tls !== null && address.startsWith('ssl:') ? await loadSecureContext(sockets, tls, timeoutMs) : null;
-  // The path `peer:ADDRESS SECONDS` makes the node open a TCP connection, with that timeout. It is half of `timeoutMs`.
-  const tcpStream = sockets.stream(`peer:${address.replace(/^ssl:/, 'tcp:')} ${Math.ceil(timeoutMs / 2000)}`);
-  const stream = context === null ? tcpStream : wrapInTls(tcpStream, context);
+  const secureContext =
+    tls !== null && address.startsWith('ssl:') ? await loadSecureContext(sockets, tls, timeoutMs) : null;
+  // Half of the timeout, in seconds.
+  const connectTimeoutSeconds = Math.ceil(timeoutMs / 2000);
+  // The path `peer:ADDRESS SECONDS` makes the node open a TCP connection, with that timeout.
+  const tcpStream = sockets.stream(`peer:${address.replace(/^ssl:/, 'tcp:')} ${connectTimeoutSeconds}`);
+  const stream = secureContext === null ? tcpStream : wrapInTls(tcpStream, secureContext);
   // Rejects as soon as the connection fails or closes. It is raced against the response below.
   const connectionFailure = new Promise<never>((_, reject) => {
     // With TLS 1.3, a server rejects a certificate after the client's handshake has finished, and its alert can be lost
     // when it closes the connection. So any failure after the handshake counts as a refusal.
-    let isSecured = false;
-    stream.once('secureConnect', () => (isSecured = true));
-    const fail = (error: LabError) => reject(isSecured ? new LabError('source/unreadable', error.message) : error);
-    for (const one of new Set([tcpStream, stream])) one.on('error', (error) => fail(toLabError(error)));
+    let isHandshakeDone = false;
+    stream.once('secureConnect', () => (isHandshakeDone = true));
+    const fail = (error: LabError) =>
+      reject(isHandshakeDone ? new LabError('source/unreadable', error.message) : error);
+    for (const layer of new Set([tcpStream, stream])) layer.on('error', (error) => fail(toLabError(error)));
     stream.on('end', () => fail(new LabError('source/silent', 'Connection closed by peer')));
   });
   const session = new JsonRpcSession(
@@ -49,7 +53,7 @@ export async function requestFromPeer(request: PeerRequest): Promise<Json> {
     {
       write: (text) => void stream.write(text),
       onText: (listener) => void stream.setEncoding('utf8').on('data', listener),
-      // This function detects a closed connection and closes the streams itself.
+      // These do nothing, because `requestFromPeer` itself detects a closed connection and closes the streams.
       onClose: () => {},
       close: () => {},
     },
@@ -83,17 +87,18 @@ function closeGracefully(tcpStream: Duplex, stream: Duplex, timeoutMs: number): 
 function wrapInTls(socket: Duplex, secureContext: SecureContext): Duplex {
   const stream = connect({ socket, secureContext, rejectUnauthorized: false, checkServerIdentity: () => undefined });
   stream.once('secureConnect', () => {
-    const code = String(stream.authorizationError);
+    const verificationError = String(stream.authorizationError);
     // A certificate that is not yet valid is accepted: a remote host's clock can be ahead of this machine's, and its
     // certificates may be only seconds old.
-    if (stream.authorized || code === 'CERT_NOT_YET_VALID') return;
-    stream.destroy(new LabError('source/unreadable', `certificate verify failed: ${code}`));
+    if (stream.authorized || verificationError === 'CERT_NOT_YET_VALID') return;
+    stream.destroy(new LabError('source/unreadable', `certificate verify failed: ${verificationError}`));
   });
   return stream;
 }
 
 /**
- * Converts a socket's error. Only errors of the TLS library have a `reason`, and they mean that the peer has responded.
+ * Converts a socket's error. Only errors of the TLS library have a `reason`. They mean that the peer has responded, so
+ * they count as refusals.
  */
 function toLabError(error: Error & { readonly reason?: string }): LabError {
   if (!(error instanceof LabError))
@@ -105,11 +110,11 @@ function toLabError(error: Error & { readonly reason?: string }): LabError {
 }
 
 /** The last TLS context of each node, cached because loading a key takes longer than a handshake. */
-const contexts = new WeakMap<NodeSockets, { readonly digest: string; readonly context: SecureContext }>();
+const secureContextCache = new WeakMap<NodeSockets, { readonly digest: string; readonly context: SecureContext }>();
 
 /**
- * Returns the TLS context for a node's files. They are read on each call, as every new `ovn-nbctl` would, and the
- * cached context is reused if they are unchanged.
+ * Returns the TLS context for a node's files. The files are read on each call, as they are by every new `ovn-nbctl`
+ * process. The cached context is reused if they are unchanged.
  */
 async function loadSecureContext(sockets: NodeSockets, tls: TlsFiles, timeoutMs: number): Promise<SecureContext> {
   const read = async (path: string) => {
@@ -119,12 +124,12 @@ async function loadSecureContext(sockets: NodeSockets, tls: TlsFiles, timeoutMs:
   };
   const [cert, key, ca] = await Promise.all([read(tls.certificate), read(tls.key), read(tls.authority)]);
   const digest = createHash('sha256').update(cert).update(key).update(ca).digest('hex');
-  const cached = contexts.get(sockets);
+  const cached = secureContextCache.get(sockets);
   if (cached?.digest === digest) return cached.context;
   try {
-    const context = createSecureContext({ cert, key, ca });
-    contexts.set(sockets, { digest, context });
-    return context;
+    const secureContext = createSecureContext({ cert, key, ca });
+    secureContextCache.set(sockets, { digest, context: secureContext });
+    return secureContext;
   } catch (cause) {
     if (!(cause instanceof Error)) throw cause;
     throw new LabError('source/unreadable', `${tls.certificate}: ${toLabError(cause).message}`, { cause });

@@ -12,8 +12,8 @@ import { findStopReasonInLog } from './server-log.ts';
 const intervalsMs = { log: 1000, settings: 10_000 };
 
 /**
- * The command that makes `postgres` parse its configuration. `pg_ctl` runs it before a start, and only prints its
- * error, so the log does not have that error.
+ * The command that makes `postgres` parse its configuration. `pg_ctl` runs the same command before a start, and prints
+ * the error instead of logging it.
  */
 const checkConfigCommand = [
   'runuser',
@@ -36,7 +36,7 @@ export interface ServerSourceOptions extends SourceOptions {
 export interface ServerStop {
   /** The message that gives the reason, or null if there is none. */
   readonly quote: Quote | null;
-  /** Whether the server has no log, which means that its data may still be arriving. */
+  /** True if the server has not completed a first start, e.g. while a standby is still being cloned. */
   readonly neverRan: boolean;
 }
 
@@ -49,8 +49,8 @@ export class StopReasonFinder {
   result: ServerStop | null = null;
   #isRefreshing = false;
   #refreshedAt: Millis = Number.NEGATIVE_INFINITY;
-  #settingsCheckedAt: Millis = Number.NEGATIVE_INFINITY;
-  #settingsError: Quote | null = null;
+  #configCheckedAt: Millis = Number.NEGATIVE_INFINITY;
+  #configError: Quote | null = null;
 
   constructor(private readonly options: ServerSourceOptions) {}
 
@@ -59,16 +59,14 @@ export class StopReasonFinder {
     const { now, sockets, node, onChange } = this.options;
     if (this.#isRefreshing || now() - this.#refreshedAt < intervalsMs.log) return;
     this.#isRefreshing = true;
-    const lines = await readLastLogLines(sockets, node, postgresServerLog);
-    if (lines !== null && now() - this.#settingsCheckedAt >= intervalsMs.settings) await this.#checkSettings();
+    const logLines = await readLastLogLines(sockets, node, postgresServerLog);
+    if (logLines !== null && now() - this.#configCheckedAt >= intervalsMs.settings) await this.#checkConfig();
     const previousJson = JSON.stringify(this.result);
-    const quote = this.#settingsError ?? findStopReasonInLog(lines ?? []);
-    // Once true, `neverRan` stays true until the log names a reason, because the log of a first start exists a moment
-    // before the server does.
-    this.result = {
-      quote,
-      neverRan: quote === null && (lines === null || lines.length === 0 || this.result?.neverRan === true),
-    };
+    const quote = this.#configError ?? findStopReasonInLog(logLines ?? []);
+    // A first start creates the log a moment before the server runs. So `neverRan` stays true even when the log
+    // appears, until a reason for the stop is found.
+    const hasNoLog = logLines === null || logLines.length === 0;
+    this.result = { quote, neverRan: quote === null && (hasNoLog || this.result?.neverRan === true) };
     this.#refreshedAt = now();
     this.#isRefreshing = false;
     if (JSON.stringify(this.result) !== previousJson) onChange();
@@ -78,13 +76,13 @@ export class StopReasonFinder {
    * Lets `postgres` parse its configuration, and stores the first error line, e.g.
    * `LOG:  invalid value for parameter …`.
    */
-  async #checkSettings(): Promise<void> {
+  async #checkConfig(): Promise<void> {
     const { exec, node, now } = this.options;
-    this.#settingsCheckedAt = now();
+    this.#configCheckedAt = now();
     try {
       const { exitCode, stderr } = await exec(checkConfigCommand);
-      const text = /(?:LOG|FATAL): {2}.*/.exec(stderr)?.[0];
-      this.#settingsError = exitCode === 0 || text === undefined ? null : { node, text };
+      const errorLine = /(?:LOG|FATAL): {2}.*/.exec(stderr)?.[0];
+      this.#configError = exitCode === 0 || errorLine === undefined ? null : { node, text: errorLine };
     } catch (error) {
       // The node has stopped in the meantime, which the view shows anyway.
       if (!(error instanceof LabError)) throw error;

@@ -5,14 +5,15 @@ export const sideWords = {
   cut: 'cut',
   between: 'reaches all sides',
   ring: 'Ring',
-  ringNote: (neighbours: number) =>
-    `each member reaches its ${neighbours} neighbours. The lines are the links that work`,
+  ringNote: (neighbourCount: number) =>
+    `each member reaches its ${neighbourCount} neighbours. The lines are the links that work`,
   ringWrites: (nodes: string) => `clients on ${nodes} can write`,
   ringNoWrites: 'no client can write now',
   canWrite: 'Can write',
   atRisk: 'Can write, but the writes are at risk',
   cannotWrite: 'Cannot write',
-  counts: (acknowledged: number, failed: number) => `${acknowledged} acknowledged, ${failed} failed`,
+  counts: (acknowledgedCount: number, failedCount: number) =>
+    `${acknowledgedCount} acknowledged, ${failedCount} failed`,
   noRead: 'No read was tried yet',
   reads: { current: 'Can read', stale: 'Can read, but the data is old', failed: 'Cannot read' },
 } as const;

@@ -5,13 +5,14 @@ import { listPlacedFigures } from './figures.ts';
 import { rectShape, type SvgShape } from './shapes.ts';
 import { replaceUnprintable } from './text.ts';
 
-/** The largest canvas that all browsers support, in pixels: the length of a side, and the total area. */
+/** The largest HTML canvas that all browsers support, in pixels: the length of a side, and the total area. */
 const maxCanvasPx = { side: 16_384, area: 64_000_000 };
 
-/** The margin around an exported picture, in world units. */
+/** The margin around an exported diagram, in the diagram's own units. */
 const svgMargin = 24;
 
-const escapeXml = (text: string) => replaceUnprintable(text).replace(/[<>&"']/g, (one) => `&#${one.charCodeAt(0)};`);
+const escapeXml = (text: string) =>
+  replaceUnprintable(text).replace(/[<>&"']/g, (character) => `&#${character.charCodeAt(0)};`);
 
 /**
  * Saves the Network view's diagram as a file, in the colours of the current theme. A PNG has twice the screen's
@@ -19,9 +20,9 @@ const escapeXml = (text: string) => replaceUnprintable(text).replace(/[<>&"']/g,
  * @param name the file's name, without its extension
  * @throws Error if the browser cannot create the PNG
  */
-export async function saveDiagram(picture: LaidOutDiagram, name: string, format: 'svg' | 'png'): Promise<void> {
+export async function saveDiagram(diagram: LaidOutDiagram, name: string, format: 'svg' | 'png'): Promise<void> {
   const style = getComputedStyle(document.documentElement);
-  const svg = renderDiagramSvg(picture, (token) => style.getPropertyValue(token));
+  const svg = renderDiagramSvg(diagram, (token) => style.getPropertyValue(token));
   if (format === 'svg') return saveText(`${name}.svg`, svg, 'image/svg+xml');
 
   const image = new Image();
@@ -41,28 +42,29 @@ export async function saveDiagram(picture: LaidOutDiagram, name: string, format:
  * Renders the whole diagram as a self-contained SVG document. Tooltips have the full text of shortened names.
  * @param resolveToken returns the value of a CSS variable such as `--ink`
  */
-export function renderDiagramSvg(picture: LaidOutDiagram, resolveToken: (token: string) => string): string {
+export function renderDiagramSvg(diagram: LaidOutDiagram, resolveToken: (token: string) => string): string {
   const toXml = ({ tag, attributes, text = '' }: SvgShape) => {
-    const pairs = Object.entries(attributes).map(([name, value]) => {
+    const attributeTexts = Object.entries(attributes).map(([name, value]) => {
       // The file has no style sheet, so replace each `var(--ink)` and the like with its value.
       const resolvedValue = String(value).replace(/var\((--[\w-]+)\)/g, (_, token: string) => resolveToken(token));
       return ` ${name}="${escapeXml(resolvedValue.replace(/\s+/g, ' ').trim())}"`;
     });
-    return `<${tag}${pairs.join('')}>${escapeXml(text)}</${tag}>`;
+    return `<${tag}${attributeTexts.join('')}>${escapeXml(text)}</${tag}>`;
   };
-  const figures = listPlacedFigures(picture).map((placed) => {
-    const { shapes, targets } = placed.draw(1);
-    const parts = targets.map(
+  const figureGroups = listPlacedFigures(diagram).map((figure) => {
+    const { shapes, targets: clickTargets } = figure.draw(/* textScale */ 1);
+    const groupsWithTooltips = clickTargets.map(
       (target) => `<g><title>${escapeXml(target.name)}</title>${target.shapes.map(toXml).join('')}</g>`,
     );
-    return `<g class="${placed.kind}">${shapes.map(toXml).join('')}${parts.join('')}</g>`;
+    return `<g class="${figure.kind}">${shapes.map(toXml).join('')}${groupsWithTooltips.join('')}</g>`;
   });
-  const [width, height] = [picture.layout.width + 2 * svgMargin, picture.layout.height + 2 * svgMargin];
+  const [width, height] = [diagram.layout.width + 2 * svgMargin, diagram.layout.height + 2 * svgMargin];
   const viewBox = [-svgMargin, -svgMargin, width, height].join(' ');
+  const background = rectShape({ x: -svgMargin, y: -svgMargin, width, height }, /* radius */ 0, /* colour */ 'sunken');
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="${viewBox}">`,
-    toXml(rectShape({ x: -svgMargin, y: -svgMargin, width, height }, 0, 'sunken')),
-    ...figures,
+    toXml(background),
+    ...figureGroups,
     '</svg>\n',
   ].join('\n');
 }

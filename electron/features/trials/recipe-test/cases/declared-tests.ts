@@ -10,8 +10,10 @@ import { tryKillRounds } from '../writing/kill-rounds.ts';
 import { describeExpectedHeadline, isHeadlineAsExpected } from '../writing/expected.ts';
 import { waitUntilWritesWork } from '../../scripted/client-works.ts';
 
-/** The time, in addition to the recipe's `failover`, in which the headline has to show what a test expects. */
+/** How long the headline may take to show what a test expects, on top of the recipe's failover timeout. */
 const headlineGraceMs = 10_000;
+
+const noFaultName = '';
 
 /**
  * Returns a recipe-test case for each entry under `tests` in `recipe.yaml`. Each injects the entry's fault, waits for
@@ -22,16 +24,16 @@ export const declaredTestCases = (recipe: RecipeFile): readonly FolderCase[] =>
     id: `verdict/test-${index + 1}`,
     title: test.title,
     quick: true,
-    run: (context) => tryTest(context, test, `test ${index + 1}`),
+    run: (context) => runDeclaredTest(context, test, `test ${index + 1}`),
   }));
 
 /**
  * Runs one declared test. Its fault is an action (`do`) or a script (`run`); with neither, it tests the healthy lab.
- * `tryKillRounds` verifies the headline with kills, and calls `reach` in each round to bring a lab into the test's
- * state. The repair is only tried if no check has failed.
+ * The headline is verified in rounds, each of which brings a lab into the test's state and then kills nodes. The repair
+ * is only tested if no check has failed.
  */
-async function tryTest(baseContext: FolderCaseContext, test: FileTest, name: string): Promise<void> {
-  const shape = getLabShape(baseContext.recipe, test.nodes, test.set);
+async function runDeclaredTest(baseContext: FolderCaseContext, test: FileTest, testName: string): Promise<void> {
+  const sizeAndSettings = getLabShape(baseContext.recipe, test.nodes, test.set);
   const hasFault = test.do !== null || test.run !== null;
   let hasFailed = false;
   const context: FolderCaseContext = {
@@ -41,18 +43,20 @@ async function tryTest(baseContext: FolderCaseContext, test: FileTest, name: str
       baseContext.report(check);
     },
   };
-  const reach = async (roundContext: FolderCaseContext, client: CanaryClient) => {
+  const enterState = async (roundContext: FolderCaseContext, client: CanaryClient) => {
     await injectTestFault(roundContext, client, test);
-    await awaitExpected(roundContext, client, test);
+    await awaitExpectedHeadline(roundContext, client, test);
     if (hasFault) await tryWritesInState(roundContext, client, 'write');
   };
-  // Each round gets a new lab (`isPersistent`), because a node that is killed and restarted may either lose the fault
-  // or keep it.
+  // A fault counts as irreversible, so that each round gets a new lab. A node that is killed and restarted may either
+  // lose the fault or keep it.
   await tryKillRounds(
     context,
-    hasFault ? { shape, reach, fault: name, isPersistent: true } : { shape, reach, fault: '' },
+    hasFault
+      ? { shape: sizeAndSettings, reach: enterState, fault: testName, isPersistent: true }
+      : { shape: sizeAndSettings, reach: enterState, fault: noFaultName },
   );
-  if (test.repair !== null && !hasFailed) await tryRepair(context, test, test.repair);
+  if (test.repair !== null && !hasFailed) await testRepair(context, test, test.repair);
 }
 
 /** Returns the nodes that a test's `on` selects: all nodes, all followers, or one node with the given role. */
@@ -61,6 +65,7 @@ function resolveTestNodes({ roles, lab }: CanaryClient, { on }: FileTest): reado
   return on === 'followers' ? roles.followers : [roles.pick(on)];
 }
 
+/** Runs an action of the recipe. */
 async function runAction(
   { recipe }: FolderCaseContext,
   { lab }: CanaryClient,
@@ -68,9 +73,9 @@ async function runAction(
   nodes: readonly string[],
   settings: FileTest['with'],
 ) {
-  const isOnNode = recipe.actions.some(({ id, on }) => id === action && on === 'node');
+  const isNodeAction = recipe.actions.some(({ id, on }) => id === action && on === 'node');
   // An action on a node runs once for each node. An action on the whole lab runs once, without a node.
-  const targets = isOnNode ? nodes.map((node) => ({ node })) : [{}];
+  const targets = isNodeAction ? nodes.map((node) => ({ node })) : [{}];
   for (const target of targets)
     await lab.perform((backend) => backend.call('lab.action', { lab: lab.name, action, settings, ...target }));
 }
@@ -81,15 +86,15 @@ async function injectTestFault(
   client: CanaryClient,
   test: FileTest,
 ): Promise<readonly string[]> {
-  const { note } = context;
+  const { note: reportProgress } = context;
   const { lab } = client;
   const nodes = resolveTestNodes(client, test);
   const { run: script } = test;
   if (test.do !== null) {
-    note(`do ${test.do}`);
+    reportProgress(`do ${test.do}`);
     await runAction(context, client, test.do, nodes, test.with);
   } else if (script !== null) {
-    note(`run on ${formatList(nodes)}`);
+    reportProgress(`run on ${formatList(nodes)}`);
     const runOn = async (node: string) => {
       await runScriptOrThrow(lab, node, 'The script of the test', { text: script, user: null, kind: 'step' });
     };
@@ -99,22 +104,28 @@ async function injectTestFault(
 }
 
 /** Waits for the headline that the test expects, and reports whether it appeared. */
-async function awaitExpected({ report, note }: FolderCaseContext, client: CanaryClient, test: FileTest): Promise<void> {
+async function awaitExpectedHeadline(
+  { report, note: reportProgress }: FolderCaseContext,
+  client: CanaryClient,
+  test: FileTest,
+): Promise<void> {
   const { lab } = client;
-  const claimed = describeExpectedHeadline(test.expect);
-  note(`waiting for the verdict: ${claimed}`);
+  const expectedText = describeExpectedHeadline(test.expect);
+  reportProgress(`waiting for the verdict: ${expectedText}`);
   const timeoutMs = client.failoverMs + headlineGraceMs * lab.timeoutFactor;
   const isShown = await lab.waitUntil(
     timeoutMs,
     () => lab.isSteady && isHeadlineAsExpected(client.recipe, lab.view, test.expect),
   );
-  const check = { what: 'read the verdict', claimed, happened: `"${lab.verdict.text}"` };
+  const check = { what: 'read the verdict', claimed: expectedText, happened: `"${lab.verdict.text}"` };
   report({ ...check, result: isShown ? 'passed' : 'failed', details: [`The verdict was ${quoteHeadline(lab)}.`] });
 }
 
-/** Injects the test's fault into a healthy lab, runs the action `repair`, and checks that the lab recovers. */
-async function tryRepair(context: FolderCaseContext, test: FileTest, repair: string): Promise<void> {
-  const { labFixture, report, note, recipe } = context;
+/**
+ * Injects the test's fault into a healthy lab, runs the action that should repair it, and checks that the lab recovers.
+ */
+async function testRepair(context: FolderCaseContext, test: FileTest, repairAction: string): Promise<void> {
+  const { labFixture, report, note: reportProgress, recipe } = context;
   const client = await prepareLabWithWrite(context, getLabShape(recipe, test.nodes, test.set));
   const nodes = await injectTestFault(context, client, test);
   const { lab } = client;
@@ -122,10 +133,10 @@ async function tryRepair(context: FolderCaseContext, test: FileTest, repair: str
     client.failoverMs + headlineGraceMs * lab.timeoutFactor,
     () => lab.isSteady && isHeadlineAsExpected(client.recipe, lab.view, test.expect),
   );
-  note(`do ${repair}`);
-  await runAction(context, client, repair, nodes, {});
+  reportProgress(`do ${repairAction}`);
+  await runAction(context, client, repairAction, nodes, {});
   let failure = await labFixture.awaitRecovery();
   if (failure === null && !(await waitUntilWritesWork(client))) failure = 'no write works';
-  report(buildCheck(`do ${repair}`, 'the lab is healthy, and writes work', failure, client.lastFailure));
+  report(buildCheck(`do ${repairAction}`, 'the lab is healthy, and writes work', failure, client.lastFailure));
   if (failure === null) await labFixture.discard();
 }

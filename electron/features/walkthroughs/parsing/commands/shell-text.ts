@@ -1,4 +1,4 @@
-/** The result of scanning a shell command, which tells its syntax from the text that it only passes on. */
+/** The result of scanning a shell command. It separates the command's syntax from its literal text. */
 export interface ShellScan {
   /**
    * The command with everything that is quoted, escaped or in a here-document replaced by `_`, and comments by spaces.
@@ -25,85 +25,85 @@ const hereDocumentPattern = /<<-?[ \t]*(?:'([^'\n]+)'|"([^"\n]+)"|\\?([A-Za-z_][
  * here-document, or ordinary syntax.
  */
 export function scanShell(text: string): ShellScan {
-  let bare = '';
+  let maskedText = '';
   /** The stack of open constructs: `'`, `"`, `$'`, and `(` for a `$(` within double quotes. */
-  const open: string[] = [];
+  const openConstructs: string[] = [];
   /** The delimiters of the here-documents that have been announced, e.g. by `<<EOF`, but have not ended. */
   const pendingDelimiters: string[] = [];
-  const expanded = new Set<string>();
-  const maskUntil = (end: number, mask = '_') => {
-    bare += text.slice(bare.length, end).replaceAll(/[^\n]/g, mask);
+  const expandedVariables = new Set<string>();
+  const maskUntil = (end: number, maskCharacter = '_') => {
+    maskedText += text.slice(maskedText.length, end).replaceAll(/[^\n]/g, maskCharacter);
   };
-  const lineEnd = (from: number) => (text.includes('\n', from) ? text.indexOf('\n', from) : text.length);
-  while (bare.length < text.length) {
-    const at = bare.length;
-    const [character, innermost] = [text.charAt(at), open.at(-1)];
-    variablePattern.lastIndex = at;
+  const findLineEnd = (from: number) => (text.includes('\n', from) ? text.indexOf('\n', from) : text.length);
+  while (maskedText.length < text.length) {
+    const position = maskedText.length;
+    const [character, innermost] = [text.charAt(position), openConstructs.at(-1)];
+    variablePattern.lastIndex = position;
     const isInSingleQuotes = innermost?.endsWith("'") === true;
     const variableMatch = character === '$' && !isInSingleQuotes ? variablePattern.exec(text) : null;
-    if (variableMatch !== null) expanded.add(variableMatch[1] ?? variableMatch[2] ?? '');
+    if (variableMatch !== null) expandedVariables.add(variableMatch[1] ?? variableMatch[2] ?? '');
     const isEscape = character === '\\' && innermost !== "'";
     const isInQuotes = innermost === "'" || innermost === "$'" || innermost === '"';
-    const beginsComment = character === '#' && /^[\s;]?$/.test(text.charAt(at - 1));
-    if (isEscape) maskUntil(at + 2);
+    const beginsComment = character === '#' && /^[\s;]?$/.test(text.charAt(position - 1));
+    if (isEscape) maskUntil(position + 2);
     else if (isInQuotes) {
-      if (character === innermost.at(-1)) open.pop();
-      else if (innermost === '"' && character === '(' && text[at - 1] === '$') open.push('(');
-      maskUntil(at + 1);
-    } else if (beginsComment) maskUntil(lineEnd(at), ' ');
+      if (character === innermost.at(-1)) openConstructs.pop();
+      else if (innermost === '"' && character === '(' && text[position - 1] === '$') openConstructs.push('(');
+      maskUntil(position + 1);
+    } else if (beginsComment) maskUntil(findLineEnd(position), ' ');
     else if (character === '\n' && pendingDelimiters.length > 0) {
       // The next line belongs to a here-document.
-      bare += character;
-      const end = lineEnd(at + 1);
-      // The delimiter only ends the here-document if no space precedes or follows it.
-      if (text.slice(at + 1, end).replace(/^\t+/, '') === pendingDelimiters[0]) pendingDelimiters.shift();
-      maskUntil(end);
+      maskedText += character;
+      const nextLineEnd = findLineEnd(position + 1);
+      // Only a line that is exactly the delimiter, apart from leading tabs, ends the here-document.
+      if (text.slice(position + 1, nextLineEnd).replace(/^\t+/, '') === pendingDelimiters[0]) pendingDelimiters.shift();
+      maskUntil(nextLineEnd);
     } else {
       // Ordinary syntax, which can open a here-document or a quote, or nest within `$(`.
-      hereDocumentPattern.lastIndex = at;
-      const mayBeginHereDocument = character === '<' && text[at - 1] !== '<' && !isInArithmetic(bare);
+      hereDocumentPattern.lastIndex = position;
+      const mayBeginHereDocument = character === '<' && text[position - 1] !== '<' && !isInArithmetic(maskedText);
       const hereDocumentMatch = mayBeginHereDocument ? hereDocumentPattern.exec(text) : null;
       if (hereDocumentMatch !== null)
         pendingDelimiters.push(hereDocumentMatch[1] ?? hereDocumentMatch[2] ?? hereDocumentMatch[3] ?? '');
       if (character === "'" || character === '"')
-        open.push(character === "'" && text[at - 1] === '$' ? "$'" : character);
-      else if (character === '(' && innermost === '(') open.push('(');
-      else if (character === ')') open.pop();
-      bare += character;
+        openConstructs.push(character === "'" && text[position - 1] === '$' ? "$'" : character);
+      else if (character === '(' && innermost === '(') openConstructs.push('(');
+      else if (character === ')') openConstructs.pop();
+      maskedText += character;
     }
   }
   // The closing character of a quote is the last character of its opening, e.g. `'` for `$'`.
-  const closingQuote = open.findLast((opening) => opening !== '(')?.at(-1);
+  const closingQuote = openConstructs.findLast((opening) => opening !== '(')?.at(-1);
   const missingDelimiter = pendingDelimiters[0] ?? closingQuote ?? null;
-  const closing = missingDelimiter ?? findMissingKeyword(bare);
+  const missingEnd = missingDelimiter ?? findMissingKeyword(maskedText);
   // The command ends in `|`, `&&` or a backslash.
-  const isContinued = /(?:\||&&)\s*$/.test(bare) || (/(?<!\\)\\$/.test(text) && bare.endsWith('_'));
-  let missing: string | null = null;
-  if (closing !== null) missing = `its closing ${closing}`;
-  else if (isContinued) missing = 'its next line';
-  return { maskedText: bare, open: missingDelimiter, missingSyntax: missing, expandedVariables: expanded };
+  const isContinued = /(?:\||&&)\s*$/.test(maskedText) || (/(?<!\\)\\$/.test(text) && maskedText.endsWith('_'));
+  let missingSyntax: string | null = null;
+  if (missingEnd !== null) missingSyntax = `its closing ${missingEnd}`;
+  else if (isContinued) missingSyntax = 'its next line';
+  return { maskedText, open: missingDelimiter, missingSyntax, expandedVariables };
 }
 
 /** Whether the text ends inside `((`, where `<<` is a shift and not a here-document. */
-const isInArithmetic = (before: string) => /\(\([^)\n]*$/.test(before.slice(-200));
+const isInArithmetic = (precedingText: string) => /\(\([^)\n]*$/.test(precedingText.slice(-200));
 
 /** The keywords that begin a compound command, with those that end it. */
-const compounds = new Map(
+const endKeywordByStart = new Map(
   Object.entries({ if: 'fi', case: 'esac', for: 'done', while: 'done', until: 'done', select: 'done', '{': '}' }),
 );
 
 /** Returns the keyword that would end the innermost open compound command, or null if none is open. */
-function findMissingKeyword(bare: string): string | null {
-  const open: string[] = [];
-  for (const command of bare.split(/[;&|()\n]/))
+function findMissingKeyword(maskedText: string): string | null {
+  const expectedEndKeywords: string[] = [];
+  for (const command of maskedText.split(/[;&|()\n]/))
     for (const word of command.trim().split(/\s+/)) {
-      const end = compounds.get(word);
-      if (end !== undefined) open.push(end);
-      else if (word === open.at(-1)) open.pop();
-      // Stop at the first ordinary word. Only after these keywords does another command begin.
+      const endKeyword = endKeywordByStart.get(word);
+      if (endKeyword !== undefined) expectedEndKeywords.push(endKeyword);
+      else if (word === expectedEndKeywords.at(-1)) expectedEndKeywords.pop();
+      // A keyword only counts at the start of a command, and only these words are followed by another start.
       if (!/^(?:if|then|el(?:se|if)|while|until|do|time|[!{}]|fi|done|esac)$/.test(word)) break;
     }
-  return open.at(-1) ?? null;
+  return expectedEndKeywords.at(-1) ?? null;
 }
 
 /**
@@ -111,19 +111,19 @@ function findMissingKeyword(bare: string): string | null {
  * operators or an open quote.
  */
 export function splitShellArguments(line: string): readonly string[] | string {
-  const { maskedText, open } = scanShell(line);
-  if (open !== null) return `The closing ${open} is missing.`;
+  const { maskedText, open: missingDelimiter } = scanShell(line);
+  if (missingDelimiter !== null) return `The closing ${missingDelimiter} is missing.`;
   const operator = /[;&|<>`]+|\$\(/.exec(maskedText)?.[0];
   if (operator !== undefined) return `No shell runs this command, so it cannot have "${operator}".`;
-  // The words of `maskedText` give the positions of the arguments. Their single quotes, double quotes and escapes are
-  // then removed.
+  // Each word of `maskedText` marks the position of one argument. The quotes and escapes are then removed from the
+  // argument.
   return [...maskedText.matchAll(/\S+/g)].map(({ index, 0: word }) =>
     line
       .slice(index, index + word.length)
       .replaceAll(
         /'([^']*)'|"((?:[^"\\]|\\.)*)"|\\(.)/g,
-        (_all, single?: string, double?: string, escaped?: string) =>
-          single ?? double?.replaceAll(/\\(["\\$`])/g, '$1') ?? escaped ?? '',
+        (_all, singleQuoted?: string, doubleQuoted?: string, escaped?: string) =>
+          singleQuoted ?? doubleQuoted?.replaceAll(/\\(["\\$`])/g, '$1') ?? escaped ?? '',
       ),
   );
 }

@@ -3,8 +3,8 @@ import type { Quote } from '../../../../../shared/model/quote.ts';
 import type { NorthdBacklog } from './backlog.ts';
 
 /**
- * `watch`: how long the log is searched after a change of the Northbound. `fresh`: the maximum age of a line that
- * counts, given that the log is read every 5 s.
+ * The log is searched for a limited time after each change of the Northbound. The maximum age of a line that counts
+ * allows for the log being read only every 5 s.
  */
 const windowsMs = { watch: 12_000, fresh: 7000 } as const;
 
@@ -14,19 +14,24 @@ const windowsMs = { watch: 12_000, fresh: 7000 } as const;
  */
 export class FailedCommitDetector {
   #revision: unknown = null;
-  #watchEndsAt: Millis = 0;
+  #searchEndsAt: Millis = 0;
 
   /**
-   * Returns a backlog if northd has recently logged a failed commit, otherwise null.
+   * If northd has recently logged a failed commit, returns that as the reason why it is behind. Otherwise returns null.
    * @param revision any value that changes with the Northbound
-   * @param find searches the log of the active northd
+   * @param findInLog searches the log of the active northd
    */
-  check(now: Millis, revision: unknown, find: (patterns: readonly RegExp[]) => Quote | null): NorthdBacklog | null {
-    if (revision !== this.#revision) this.#watchEndsAt = now + windowsMs.watch;
+  check(
+    now: Millis,
+    revision: unknown,
+    findInLog: (patterns: readonly RegExp[]) => Quote | null,
+  ): NorthdBacklog | null {
+    if (revision !== this.#revision) this.#searchEndsAt = now + windowsMs.watch;
     this.#revision = revision;
-    const failedAt = now <= this.#watchEndsAt ? find([/OVNSB commit failed/])?.log?.at : undefined;
+    const shouldSearch = now <= this.#searchEndsAt;
+    const failedAt = shouldSearch ? findInLog([/OVNSB commit failed/])?.log?.at : undefined;
     if (failedAt === undefined || now - failedAt > windowsMs.fresh) return null;
-    this.#watchEndsAt = now + windowsMs.watch;
+    this.#searchEndsAt = now + windowsMs.watch;
     return { key: 'failed commits', description: 'its commits keep failing' };
   }
 }

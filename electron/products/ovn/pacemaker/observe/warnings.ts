@@ -17,10 +17,6 @@ import type { PacemakerWarningFacts } from './warning-facts.ts';
 /**
  * How long each problem must persist before it is shown. The delays hide the states that a failover passes through, as
  * it promotes a server, moves the address and notifies the other nodes.
- * - `differ`: a server's role differs from what Pacemaker lists, or a backup replicates nothing.
- * - `outsider`: a running node is not a member.
- * - `silent`: Pacemaker is unresponsive.
- * - `address`: no node has the virtual IP address.
  */
 const debounceMs = { differ: 6000, outsider: 5000, silent: 5000, address: 3000 };
 
@@ -31,64 +27,70 @@ const debounceMs = { differ: 6000, outsider: 5000, silent: 5000, address: 3000 }
 export function listPacemakerWarnings(facts: PacemakerWarningFacts, hasPersisted: HasPersisted): readonly Warning[] {
   const resourceWarnings = listResourceWarnings(facts, hasPersisted);
   const warnings = [
-    ...quorumWarning(facts),
-    ...unresponsiveWarnings(facts, hasPersisted),
+    ...listQuorumWarnings(facts),
+    ...listUnresponsiveWarnings(facts, hasPersisted),
     ...disagreementWarnings(facts.corosync, hasPersisted),
-    ...splitBrainWarnings(facts),
+    ...listSplitBrainWarnings(facts),
     // Causes come before their effects.
     ...resourceWarnings.map(({ warning }) => warning),
-    ...missingAddressWarnings(facts, hasPersisted),
-    ...roleMismatchWarnings(facts, hasPersisted),
-    ...nonMemberWarnings(facts, hasPersisted),
-    ...offlineWarnings(facts),
+    ...listMissingAddressWarnings(facts, hasPersisted),
+    ...listRoleMismatchWarnings(facts, hasPersisted),
+    ...listNonMemberWarnings(facts, hasPersisted),
+    ...listOfflineWarnings(facts),
   ];
-  return [...warnings, ...forecastWarnings(facts, resourceWarnings, hasPersisted)];
+  return [...warnings, ...listForecastWarnings(facts, resourceWarnings, hasPersisted)];
 }
 
 /**
  * Returns the warnings from the failover forecast. There are none if Pacemaker has stopped acting for lack of a quorum,
  * which has a warning of its own.
  */
-function forecastWarnings(
+function listForecastWarnings(
   { reports, outlook, databases }: PacemakerWarningFacts,
-  others: readonly WarningWithCommands[],
+  otherWarnings: readonly WarningWithCommands[],
   hasPersisted: HasPersisted,
 ) {
   const pacemakerStatus = chooseBestReport(reports)?.clusterView?.pacemaker;
-  if (pacemakerStatus == null || (!pacemakerStatus.quorate && pacemakerStatus.noQuorumPolicy !== 'ignore')) return [];
-  return listPacemakerFailoverWarnings(outlook, { database: databases[0]?.id ?? '', others }, hasPersisted);
+  if (pacemakerStatus == null) return [];
+  const hasStoppedActing = !pacemakerStatus.quorate && pacemakerStatus.noQuorumPolicy !== 'ignore';
+  if (hasStoppedActing) return [];
+  return listPacemakerFailoverWarnings(
+    outlook,
+    { database: databases[0]?.id ?? '', others: otherWarnings },
+    hasPersisted,
+  );
 }
 
 /**
  * Warns about servers whose role differs from what Pacemaker lists, and about backups that replicate nothing. Pacemaker
  * itself notices neither.
  */
-function roleMismatchWarnings(
+function listRoleMismatchWarnings(
   { roles, reports, resource, placementInputs }: PacemakerWarningFacts,
   hasPersisted: HasPersisted,
 ): readonly Warning[] {
-  const reportedRoles = listReportedRoles(reports).filter((one) => one.resource === resource);
-  const clone = placementInputs?.cib?.resources.find(({ id }) => id === resource)?.clone ?? resource;
-  return roles.flatMap(({ database, short, node, state, line: statusLine }) => {
-    const role = reportedRoles.find((one) => one.node === node)?.role;
+  const pacemakerRoles = listReportedRoles(reports).filter((one) => one.resource === resource);
+  const cloneResource = placementInputs?.cib?.resources.find(({ id }) => id === resource)?.clone ?? resource;
+  return roles.flatMap(({ database, short: databaseName, node, state, line: statusLine }) => {
+    const role = pacemakerRoles.find((one) => one.node === node)?.role;
     if (role !== 'Promoted' && role !== 'Unpromoted') return [];
     const expectedState = role === 'Promoted' ? 'active' : 'backup';
+    const matchesPacemaker = state === expectedState;
     const isActiveOrReplicating = state === 'active' || statusLine?.startsWith('replicating: ') === true;
-    if (state === expectedState && isActiveOrReplicating) return [];
+    if (matchesPacemaker && isActiveOrReplicating) return [];
     if (!hasPersisted(`${database} ${node} ${role} ${state}`, debounceMs.differ)) return [];
-    const problem =
-      state === expectedState
-        ? `replicates nothing, and Pacemaker does not notice. Its status is \`${statusLine ?? state}\``
-        : `is ${state === 'active' ? 'active' : 'a backup'}, but Pacemaker lists ${resource} there as ${role}`;
+    const problem = matchesPacemaker
+      ? `replicates nothing, and Pacemaker does not notice. Its status is \`${statusLine ?? state}\``
+      : `is ${state === 'active' ? 'active' : 'a backup'}, but Pacemaker lists ${resource} there as ${role}`;
     return [
       {
         code: 'resource/role-differs',
-        message: `${short} on ${node} ${problem}.`,
-        ...adviseCommand(`pcs resource restart ${clone} ${node}`),
+        message: `${databaseName} on ${node} ${problem}.`,
+        ...adviseCommand(`pcs resource restart ${cloneResource} ${node}`),
         node,
-        // With an empty `peers` list, the warning is left out while the node's link to the leader is cut, because the
-        // cut explains why nothing is replicated.
-        ...(state === expectedState ? { peers: [] } : {}),
+        // A cut link to the leader would explain why nothing is replicated. The empty `peers` list hides this warning
+        // in that case.
+        ...(matchesPacemaker ? { peers: [] } : {}),
         database,
       },
     ];
@@ -96,11 +98,10 @@ function roleMismatchWarnings(
 }
 
 /**
- * Warns if a server is active, but no node has the virtual IP address, the only address that clients know. `on` lists
- * the nodes on which Pacemaker believes the address to be. If there are any, a refresh helps. Otherwise
- * `forecastWarnings` gives the cause.
+ * Warns if a server is active, but no node has the virtual IP address, the only address that clients know. If Pacemaker
+ * believes that the address is on some node, a refresh helps. Otherwise `listForecastWarnings` gives the cause.
  */
-function missingAddressWarnings(
+function listMissingAddressWarnings(
   { addresses, reports, databases }: PacemakerWarningFacts,
   hasPersisted: HasPersisted,
 ): readonly Warning[] {
@@ -109,14 +110,14 @@ function missingAddressWarnings(
   return addresses
     .filter((entity) => hasActiveServer && listEntityHolders(entity).length === 0)
     .filter(({ name }) => hasPersisted(`address ${name}`, debounceMs.address))
-    .map(({ name, on }) => ({
+    .map(({ name, on: believedLocations }) => ({
       code: 'address/nowhere',
-      message: `No node has the address of ${name}, so clients cannot reach the databases.${on.length === 0 ? '' : ` Pacemaker believes that it is on ${formatList(on.map(({ node }) => node))}.`}`,
-      ...(on.length === 0 ? {} : adviseCommand(`pcs resource refresh ${name}`)),
+      message: `No node has the address of ${name}, so clients cannot reach the databases.${believedLocations.length === 0 ? '' : ` Pacemaker believes that it is on ${formatList(believedLocations.map(({ node }) => node))}.`}`,
+      ...(believedLocations.length === 0 ? {} : adviseCommand(`pcs resource refresh ${name}`)),
     }));
 }
 
-function unresponsiveWarnings({ reports }: PacemakerWarningFacts, hasPersisted: HasPersisted): readonly Warning[] {
+function listUnresponsiveWarnings({ reports }: PacemakerWarningFacts, hasPersisted: HasPersisted): readonly Warning[] {
   const unresponsiveNodes = listUnresponsivePacemakers(reports);
   const [node] = unresponsiveNodes;
   if (node === undefined || !hasPersisted('silent', debounceMs.silent)) return [];
@@ -125,7 +126,7 @@ function unresponsiveWarnings({ reports }: PacemakerWarningFacts, hasPersisted: 
 }
 
 /** Warns about running nodes that Pacemaker does not list as members. */
-function nonMemberWarnings(
+function listNonMemberWarnings(
   { running, reports }: PacemakerWarningFacts,
   hasPersisted: HasPersisted,
 ): readonly Warning[] {
@@ -143,17 +144,17 @@ function nonMemberWarnings(
 }
 
 /**
- * Warns once about each node that responds but is offline in Pacemaker. The databases have warnings of their own about
- * other impairments.
+ * Warns once about each node that responds but is offline in Pacemaker. Other impairments are left to the warnings
+ * about each database.
  */
-function offlineWarnings({ corosync, databases }: PacemakerWarningFacts): readonly Warning[] {
+function listOfflineWarnings({ corosync, databases }: PacemakerWarningFacts): readonly Warning[] {
   const warnings = [corosync, ...databases]
     .flatMap(listImpairmentWarnings)
     .filter(({ code }) => code === 'replica/offline');
   return warnings.filter(({ message }, index) => warnings.findIndex((one) => one.message === message) === index);
 }
 
-function quorumWarning({ corosync, reports }: PacemakerWarningFacts): readonly Warning[] {
+function listQuorumWarnings({ corosync, reports }: PacemakerWarningFacts): readonly Warning[] {
   const quorum = getQuorum(corosync);
   if (quorum.state !== 'lost') return [];
   const policy = reports.find(({ answers }) => answers)?.clusterView?.pacemaker?.noQuorumPolicy ?? 'stop';
@@ -165,11 +166,11 @@ function quorumWarning({ corosync, reports }: PacemakerWarningFacts): readonly W
     suicide: 'Pacemaker fences the nodes',
   }[policy];
   const fix = describeMissingVoterRepairs(corosync, quorum);
-  const { answering, voters, needed } = quorum;
+  const { answering: respondingCount, voters: voterCount, needed: neededCount } = quorum;
   return [
     {
       code: 'database/no-quorum',
-      message: `The cluster has no quorum: ${answering} of ${voters} nodes ${plural(answering, 'responds', 'respond')}, ${needed} are needed. ${effect === undefined ? '' : `${effect} `}(no-quorum-policy=${policy}).`,
+      message: `The cluster has no quorum: ${respondingCount} of ${voterCount} nodes ${plural(respondingCount, 'responds', 'respond')}, ${neededCount} are needed. ${effect === undefined ? '' : `${effect} `}(no-quorum-policy=${policy}).`,
       ...(fix === '' ? {} : { fix }),
       database: corosync.id,
     },
@@ -177,10 +178,10 @@ function quorumWarning({ corosync, reports }: PacemakerWarningFacts): readonly W
 }
 
 /**
- * Warns about a split brain: nodes that are promoted at the same time, or have the same address. Only a node's report
- * about itself counts.
+ * Warns about a split brain: nodes that are promoted at the same time, or have the same address. Only what a node
+ * reports about itself counts.
  */
-function splitBrainWarnings({ reports, entities, corosync }: PacemakerWarningFacts): readonly Warning[] {
+function listSplitBrainWarnings({ reports, entities, corosync }: PacemakerWarningFacts): readonly Warning[] {
   const promotedNodesByResource = new Map<string, readonly string[]>();
   for (const { resource, role, node, reportedBy } of listReportedRoles(reports))
     if (role === 'Promoted' && node === reportedBy)
@@ -221,13 +222,13 @@ function splitBrainWarnings({ reports, entities, corosync }: PacemakerWarningFac
  * @param areBothOnline whether Pacemaker sees both nodes. If so, the cause is a configuration that allows two promoted
  *   nodes, and not a partition
  */
-const describeTwoPromoted = (fact: string, areBothOnline: boolean) =>
+const describeTwoPromoted = (problem: string, areBothOnline: boolean) =>
   areBothOnline
     ? {
-        message: `${fact}.`,
+        message: `${problem}.`,
         fix: 'Pacemaker sees both. When it demotes one, the writes that only this one has are lost.',
       }
     : {
-        message: `${fact}: after a network failure, neither side was fenced.`,
+        message: `${problem}: after a network failure, neither side was fenced.`,
         fix: 'Before you reconnect them, kill the node whose writes can be lost. Then start it: it comes back as a backup. Otherwise Pacemaker chooses which writes are lost.',
       };
