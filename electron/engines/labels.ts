@@ -16,8 +16,8 @@ export const labelKeys = {
   /** The LabRequest as JSON. */
   spec: 'io.quorate.spec',
   /**
-   * On a network, if the recipe comes from a recipe folder: JSON with the `text` of recipe.yaml and the digests from
-   * which, together with that text, the recipe's hash is computed.
+   * On a network, if the recipe comes from a recipe folder: JSON with the text of recipe.yaml and the digests of the
+   * folder's other files. The recipe's hash can be computed from these.
    */
   recipeFile: 'io.quorate.recipe-file',
   /** On a network: who deployed the lab, e.g. `anna@laptop`. Absent on labs deployed by earlier versions. */
@@ -30,10 +30,13 @@ export const labelKeys = {
   added: 'io.quorate.added',
   /** `yes` on a node whose container was recreated with the data of the previous one. */
   again: 'io.quorate.again',
-  /** On every part of a snapshot: its name and its lab. These parts have no `lab` label, since they outlive the lab. */
+  /**
+   * On every part of a snapshot: the snapshot's name, and its lab. These parts have no `lab` label, since they outlive
+   * the lab.
+   */
   snapshot: 'io.quorate.snapshot',
   snapshotOf: 'io.quorate.snapshot-of',
-  /** The record of a snapshot, on the one volume that represents it. */
+  /** On the one volume that represents a snapshot: the snapshot's metadata. */
   record: 'io.quorate.record',
   /** On a saved volume: the name of the original. */
   copyOf: 'io.quorate.copy-of',

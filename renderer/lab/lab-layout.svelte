@@ -57,12 +57,12 @@
     <div class="pane" style:width="{paneWidth}px">{@render pane()}</div>
     <Splitter
       axis="x"
-      before
-      name={pageWords.walkthrough.width}
+      resizesPanelBefore
+      label={pageWords.walkthrough.width}
       size={paneWidth}
       min={320}
       max={maxColumnWidth}
-      onSize={(steps) => lab.resize({ steps })}
+      onResize={(steps) => lab.resize({ steps })}
     />
   {/if}
   <div
@@ -78,11 +78,11 @@
       <div class="side" style:width="{cardsWidth}px">
         <Splitter
           axis="x"
-          name={words.sideWidth}
+          label={words.sideWidth}
           size={cardsWidth}
           min={300}
           max={maxColumnWidth}
-          onSize={(side) => lab.resize({ side })}
+          onResize={(side) => lab.resize({ side })}
         />
         <div class="cards">{@render cards()}</div>
       </div>
@@ -91,11 +91,11 @@
       {#if !isDockLow && !lab.isDockMaximised}
         <Splitter
           axis="y"
-          name={words.dockHeight}
+          label={words.dockHeight}
           size={dockHeight}
           min={80}
           max={maxDockHeight}
-          onSize={(dock) => lab.resize({ dock })}
+          onResize={(dock) => lab.resize({ dock })}
         />
       {/if}
     </div>

@@ -13,10 +13,10 @@
   let closeButton = $state<HTMLButtonElement | null>(null);
   const scopes = Object.keys(keyTable) as KeyScope[];
   const listShortcuts = <S extends KeyScope>(scope: S) =>
-    Object.entries<string>(words.keys.does[scope]).map(([name, does]) => [
-      formatShortcut(scope, name as KeyName<S>),
-      does,
-    ]);
+    Object.entries<string>(words.keys.does[scope]).map(([name, description]) => ({
+      keys: formatShortcut(scope, name as KeyName<S>),
+      description,
+    }));
 </script>
 
 <Dialog open title={words.keys.title} lead={words.keys.lead} width={992} {onClose} focus={() => closeButton}>
@@ -27,9 +27,9 @@
       <section>
         <h3>{words.keys.scopes[scope]}</h3>
         <dl>
-          {#each listShortcuts(scope) as [keys, does] (keys)}
+          {#each listShortcuts(scope) as { keys, description } (keys)}
             <dt><kbd>{keys}</kbd></dt>
-            <dd>{does}</dd>
+            <dd>{description}</dd>
           {/each}
         </dl>
       </section>

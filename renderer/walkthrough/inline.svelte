@@ -5,15 +5,15 @@
   import { getWalkthrough } from './context.ts';
 
   /**
-   * Renders inline Markdown in a walkthrough. A `pointer` highlights a part of the lab on hover, and selects it on
-   * click.
+   * Renders inline Markdown in a walkthrough. A `pointer` is text that refers to something in the lab: hovering over it
+   * highlights that target, and a click selects the target.
    */
   interface Props {
     content: readonly WalkthroughInline[];
   }
   let { content }: Props = $props();
   const walkthrough = getWalkthrough();
-  const elements = { strong: 'strong', emphasis: 'em', deleted: 'del' } as const;
+  const tagByPartType = { strong: 'strong', emphasis: 'em', deleted: 'del' } as const;
 </script>
 
 {#each content as part, index (index)}
@@ -36,7 +36,7 @@
     >
       <Self content={part.content} />
     </button>
-  {:else}<svelte:element this={elements[part.type]}><Self content={part.content} /></svelte:element>{/if}
+  {:else}<svelte:element this={tagByPartType[part.type]}><Self content={part.content} /></svelte:element>{/if}
 {/each}
 
 <style>

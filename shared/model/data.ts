@@ -3,30 +3,41 @@ import { formatList, plural } from '../text/sentences.ts';
 import { fileName, relativePath, uploadLimits } from './upload.ts';
 
 /**
- * What a recipe can load besides one plain file. `archives`: also compressed files and folders. `several-files`: more
- * than one input. `add`: on top of the present data.
+ * Optional ways of loading data. Every recipe that loads data can replace a database's contents with one plain file.
  */
-export const dataFeatures = ['archives', 'several-files', 'add'] as const;
+export const dataFeatures = [
+  // Compressed files and folders.
+  'archives',
+  'several-files',
+  // Loading on top of the present data.
+  'add',
+] as const;
 export type DataFeature = (typeof dataFeatures)[number];
 
-/** The request that begins a load of these files and folders or, if there are no inputs, a save. */
+/**
+ * The request that begins a data transfer. With `inputs`, it loads those files and folders. With none, it saves the
+ * lab's data.
+ */
 export const dataRequest = v.strictObject({
   lab: v.string(),
   inputs: v.pipe(v.array(v.strictObject({ name: fileName, isFolder: v.boolean() })), v.maxLength(uploadLimits.names)),
-  /** Their total size, as far as it is known. */
+  /** The total size of the inputs, as far as it is known. */
   bytes: v.pipe(v.number(), v.minValue(0)),
-  /** Loads them on top of the present data. */
+  /** Whether to load the inputs on top of the present data, instead of replacing it. */
   add: v.boolean(),
 });
 export type DataRequest = v.InferOutput<typeof dataRequest>;
 
-/** Identifies a save or a load that `data.open` has begun. */
+/** Identifies a save or a load that the RPC method `data.open` has begun. */
 export const transferId = v.strictObject({ id: v.string() });
 
-/** The next bytes of the user's files. */
+/** The next chunk of an upload of the user's files. */
 export const dataPart = v.strictObject({
   ...transferId.entries,
-  /** Begins a file or a folder. Its path starts with the index of its input. A folder comes before its contents. */
+  /**
+   * Set if this chunk begins a file or a folder. The path starts with an index into the request's `inputs`. A folder
+   * comes before its contents.
+   */
   entry: v.optional(v.strictObject({ path: relativePath, isFolder: v.boolean() })),
   base64: v.string(),
 });
@@ -45,7 +56,7 @@ export interface DataCount {
 export interface OmittedData {
   /** E.g. `2 listeners (Connection)`. */
   readonly what: string;
-  /** A sentence. */
+  /** The reason, as a full sentence. */
   readonly why: string;
 }
 
@@ -63,6 +74,7 @@ export interface DataError {
 export interface DataContents {
   /** The kind of file, e.g. `clustered database, schema 7.0.0`. */
   readonly format: string;
+  /** How many objects of each kind the file has. */
   readonly has: readonly DataCount[];
   readonly leftOut: readonly OmittedData[];
   /** Sentences about anything else that the user should know. */
@@ -78,17 +90,17 @@ export interface DataPreview extends DataContents {
   readonly errors: readonly DataError[];
   /** The recipe's advice on these errors. */
   readonly fix: string | null;
-  /** An estimate of the memory limit that each node needs for it. */
+  /** An estimate of the memory limit that each node needs to hold the loaded data. */
   readonly memoryMiB: number;
 }
 
-/** What a load has done. Its lists begin with the entries of the preview. */
+/** What a load has done. Each list has the entries of the preview, followed by those that arose during the load. */
 export interface LoadResult extends DataPreview {
   /** The path of the file that has the data from before the load. */
   readonly earlierData: string;
 }
 
-/** A file with the contents of a lab's database, which `data.read` returns. */
+/** A summary of the file to which a lab's database was saved. The RPC method `data.read` returns the file's bytes. */
 export interface SavedData extends DataContents {
   readonly database: string;
 }
@@ -109,7 +121,7 @@ export const formatDataError = ({ file, line, message }: DataError): string =>
 export const formatDataErrorCount = (count: number, losesData: boolean): string =>
   `${count} ${plural(count, 'error that loses', 'errors that lose')} ${losesData ? 'data' : 'no data'}`;
 
-/** The id of the step that rolls a load back. A run appends the number of the attempt. */
+/** The id of the step that rolls a load back. In a run, the id is followed by `:` and the number of the attempt. */
 export const rollbackStepId = 'put-back';
 
 interface StoppedLoad {
@@ -120,8 +132,10 @@ interface StoppedLoad {
 
 /** Says which data the lab has after a load that has failed or was cancelled. */
 export function describeStoppedLoad({ lab, state, steps }: StoppedLoad): string {
-  if (state !== 'undone') return `${lab} has either its earlier data or all that the file brings, never a mix.`;
-  const wasRolledBack = steps.some(({ id }) => id.startsWith(`${rollbackStepId}:`));
+  const wasUndone = state === 'undone';
+  if (!wasUndone) return `${lab} has either its earlier data or all that the file brings, never a mix.`;
+  // The load only needs a rollback step if it has begun to switch the lab to the new data.
+  const hadBegunSwitch = steps.some(({ id }) => id.startsWith(`${rollbackStepId}:`));
   const warning = ' The switch had begun, so what clients wrote after that data was saved may be lost.';
-  return `${lab} has its earlier data.${wasRolledBack ? warning : ''}`;
+  return `${lab} has its earlier data.${hadBegunSwitch ? warning : ''}`;
 }

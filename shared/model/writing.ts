@@ -2,18 +2,30 @@ import * as v from 'valibot';
 import type { Millis } from './observed.ts';
 
 /**
- * The state of Keep writing, the switch that runs test clients continuously. `starting`: no write was tried yet.
- * `waiting`: it sends no writes for now, see `WritingView.waitsFor`. `stopping`: it makes its last check, and removes
- * its rows. `ended`: the switch is off, and the counts are final.
+ * The state of Keep writing, the switch that runs test clients continuously. During a partition, it runs one client on
+ * each side.
  */
-export type WritingState = 'starting' | 'writing' | 'waiting' | 'stopping' | 'ended';
+export type WritingState =
+  // No write was tried yet.
+  | 'starting'
+  | 'writing'
+  // The clients send no writes for now. `WritingView.waitsFor` says why.
+  | 'waiting'
+  // The clients make their last check, and remove their rows.
+  | 'stopping'
+  // The switch is off, and the counts are final.
+  | 'ended';
 
-/**
- * Why Keep writing is waiting. `trial`: a drill, an experiment or a proof has clients of its own. `snapshot`: one is
- * taken or restored. `change`: another run, e.g. one that compares the replicas of a split brain. `copies`: too many
- * writes are at risk to track more.
- */
-export type WritingWait = 'trial' | 'snapshot' | 'change' | 'copies';
+/** Why Keep writing is waiting. */
+export type WritingWait =
+  // A trial is running, which has clients of its own.
+  | 'trial'
+  // A snapshot is being taken or restored.
+  | 'snapshot'
+  // Another run is in progress, e.g. one that compares the replicas of a split brain.
+  | 'change'
+  // So many writes are at risk that no more can be tracked.
+  | 'copies';
 
 /** The number of writes by outcome. */
 export interface WriteCounts {
@@ -26,42 +38,42 @@ export interface WriteCounts {
    */
   readonly atRisk: number | null;
   /**
-   * Writes that were acknowledged, and then missing on every server that accepts writes. Null if the rows cannot be
-   * checked, and no write is known to be lost.
+   * Writes that were acknowledged, and then missing on every server that accepts writes. Null if the number is unknown,
+   * because the rows cannot be checked and no loss was found earlier.
    */
   readonly lost: number | null;
 }
 
 /** One client of Keep writing. Its counts begin when it is assigned to its side. */
 export interface WritingClient extends WriteCounts {
-  /** Where it runs. */
+  /** The node on which the client runs. */
   readonly node: string;
-  /** The nodes of its side, as in `Sides.groups`. Null without a partition. */
+  /** The nodes on the client's side of the partition. Null without a partition. */
   readonly side: readonly string[] | null;
-  /** The result of its last write. Null before the first, and while it waits. */
+  /** The result of the client's last write. Null before the first write, and while Keep writing waits. */
   readonly writes: 'acknowledged' | 'failed' | null;
-  /** Why that write failed, with the server's message if one has refused it. Null if it did not fail. */
+  /** Why the last write failed, with the server's message if a server refused it. Null if it did not fail. */
   readonly error: string | null;
   /** The node whose server took its last acknowledged write. Null if there was none, or that is not known. */
   readonly server: string | null;
-  /** Milliseconds that this write took. */
+  /** Milliseconds that the last acknowledged write took. */
   readonly took: number | null;
   /** Milliseconds between two writes. */
   readonly pace: number;
   /**
-   * The result of its last read from a server of its side. `stale`: the server lacks acknowledged writes. Null before
-   * the first.
+   * The result of the client's last read from a server of its side. `stale`: the server lacks acknowledged writes. Null
+   * before the first read.
    */
   readonly reads: 'current' | 'stale' | 'failed' | null;
-  /** For `stale`: when the oldest write that it lacks was acknowledged. */
+  /** If the last read was stale: when the oldest write that the server lacks was acknowledged. */
   readonly staleSince: Millis | null;
-  /** For `failed`: why. */
+  /** If the last read failed: why. */
   readonly readError: string | null;
 }
 
 /** A group of writes at risk that are on the same replicas. */
 export interface WritesAtRisk {
-  /** Empty if it is not known which server took them. */
+  /** The nodes of those replicas. Empty if it is not known which server took the writes. */
   readonly nodes: readonly string[];
   readonly count: number;
 }
@@ -73,16 +85,22 @@ export interface WritePause {
   readonly to: Millis | null;
 }
 
-/** Consecutive writes with the same outcome. Spans of `at-risk` and `lost` lie on top of those of `acknowledged`. */
+/**
+ * Consecutive writes with the same outcome. An `at-risk` or `lost` span overlaps the `acknowledged` span of the same
+ * writes.
+ */
 export interface WriteSpan {
-  /** The index of their side in `Sides.groups`; 0 without a partition. */
+  /** The index of the partition's side on which the writes were made; 0 without a partition. */
   readonly lane: number;
   readonly kind: 'acknowledged' | 'failed' | 'at-risk' | 'lost';
   readonly from: Millis;
   readonly to: Millis;
 }
 
-/** The state of Keep writing in one lab, since it was switched on. Its size is bounded, however long it runs. */
+/**
+ * The state of Keep writing in one lab, since it was switched on. This object has a bounded size, however long the
+ * clients write.
+ */
 export interface WritingView extends WriteCounts {
   readonly state: WritingState;
   /** Set in the state `waiting`. */
@@ -90,13 +108,13 @@ export interface WritingView extends WriteCounts {
   readonly startedAt: Millis;
   readonly endedAt: Millis | null;
   /**
-   * Acknowledged writes that could not be checked before a restore, another trial or the end. `lost` says nothing about
-   * them.
+   * Acknowledged writes that could not be checked before a snapshot was restored, a trial began, or Keep writing ended.
+   * They may be lost, but are not counted in `lost`.
    */
   readonly unchecked: number;
-  /** The writes of `atRisk`, the largest group first. */
+  /** The writes that `atRisk` counts, grouped by their replicas, the largest group first. */
   readonly risks: readonly WritesAtRisk[];
-  /** One, or one for each side of a partition that has a running node. */
+  /** A single client or, in a partition, one for each side that has a running node. */
   readonly clients: readonly WritingClient[];
   /** The last time that writes stopped. Null if they never did. */
   readonly pause: WritePause | null;
@@ -104,7 +122,7 @@ export interface WritingView extends WriteCounts {
   readonly longestPause: number | null;
   /** The newest spans, for the flight recorder. */
   readonly spans: readonly WriteSpan[];
-  /** Why it ended by itself, or why rows are left. */
+  /** Why Keep writing ended by itself, or why its rows could not be removed. */
   readonly problem: string | null;
 }
 
@@ -113,16 +131,17 @@ export const isWritingOn = (view: Pick<WritingView, 'state'> | null): boolean =>
   view !== null && view.state !== 'ended' && view.state !== 'stopping';
 
 /**
- * The stored counts of Keep writing, for the Results screen. They are also stored while it runs, since its process can
- * be killed.
+ * The stored counts of Keep writing, for the Results screen. They are also stored while Keep writing is on, in case its
+ * process is killed.
  */
 export const storedWriting = v.object({
   lab: v.string(),
+  /** When Keep writing was switched on. */
   at: v.number(),
-  /** When they were counted. */
+  /** When the writes were counted. */
   until: v.number(),
   hasEnded: v.boolean(),
-  /** The process that writes, until it has ended. */
+  /** The process that writes, and when it began to. Missing once Keep writing has ended. */
   process: v.optional(v.object({ host: v.string(), pid: v.number(), at: v.number() })),
   acknowledged: v.number(),
   failed: v.number(),

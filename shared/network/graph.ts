@@ -5,7 +5,7 @@ export type OwnedPort =
   | { readonly kind: 'switch'; readonly owner: LogicalSwitch; readonly port: SwitchPort }
   | { readonly kind: 'router'; readonly owner: LogicalRouter; readonly port: RouterPort };
 
-/** Two ports that are patched together. If one of them is the port of a router, that is `a`. */
+/** Two ports that are patched together. If only one of them belongs to a router, that one is `a`. */
 export interface PortConnection {
   /** The ids of both ports. */
   readonly id: string;
@@ -13,7 +13,7 @@ export interface PortConnection {
   readonly b: OwnedPort;
 }
 
-/** Indexes all ports by name. ovn-northd ignores a router port that has the name of a switch port, and so does this. */
+/** Indexes all ports by name. As in ovn-northd, a switch port wins over a router port of the same name. */
 export function indexPortsByName({ routers, switches }: LogicalNetwork): ReadonlyMap<string, OwnedPort> {
   return new Map<string, OwnedPort>([
     ...routers.flatMap((owner) => owner.ports.map((port) => [port.name, { kind: 'router', owner, port }] as const)),
@@ -26,11 +26,14 @@ export function indexPortsByName({ routers, switches }: LogicalNetwork): Readonl
  * else its name. OpenStack Neutron gives no alias to the ports of a connection.
  */
 export function portTitle(ports: ReadonlyMap<string, OwnedPort>, name: string): string {
-  const owned = ports.get(name);
-  // A router port does not name the switch port that it is connected to, so look for the port that names it.
-  const peerPort = owned?.kind === 'router' ? [...ports.values()].find(({ port }) => port.peer === name) : undefined;
-  const alias = owned?.kind === 'switch' ? owned.port.alias : undefined;
-  const connectedPort = ports.get(owned?.port.peer ?? '') ?? peerPort;
+  const ownedPort = ports.get(name);
+  // A router port does not name the switch port that it is connected to, so search for a port that names it as its
+  // peer.
+  const reversePeer =
+    ownedPort?.kind === 'router' ? [...ports.values()].find(({ port }) => port.peer === name) : undefined;
+  const alias = ownedPort?.kind === 'switch' ? ownedPort.port.alias : undefined;
+  const namedPeer = ports.get(ownedPort?.port.peer ?? '');
+  const connectedPort = namedPeer ?? reversePeer;
   return alias ?? connectedPort?.owner.alias ?? name;
 }
 
@@ -38,14 +41,16 @@ export function portTitle(ports: ReadonlyMap<string, OwnedPort>, name: string): 
 export function listPortConnections(network: LogicalNetwork): readonly PortConnection[] {
   const ports = indexPortsByName(network);
   const connections = new Map<string, PortConnection>();
-  for (const owned of ports.values()) {
-    const peer = ports.get(owned.port.peer ?? '');
-    if (owned.port.peer === null || peer === undefined) continue;
-    const isValidPeer = peer !== owned && peer.kind === peerKind(owned);
+  for (const ownedPort of ports.values()) {
+    const peer = ports.get(ownedPort.port.peer ?? '');
+    if (ownedPort.port.peer === null || peer === undefined) continue;
+    const isValidPeer = peer !== ownedPort && peer.kind === getExpectedPeerKind(ownedPort);
     if (!isValidPeer) continue;
-    // Order the two ends, so that both give the same id: a router's port first, and otherwise by name.
-    const isFirst = owned.kind === peer.kind ? owned.port.name < peer.port.name : owned.kind === 'router';
-    const [a, b] = isFirst ? [owned, peer] : [peer, owned];
+    // Order the two ends, so that the connection gets the same id from either end: a router's port first, and otherwise
+    // by name.
+    const comesBeforePeer =
+      ownedPort.kind === peer.kind ? ownedPort.port.name < peer.port.name : ownedPort.kind === 'router';
+    const [a, b] = comesBeforePeer ? [ownedPort, peer] : [peer, ownedPort];
     const id = `${a.port.id} ${b.port.id}`;
     connections.set(id, { id, a, b });
   }
@@ -57,4 +62,5 @@ export const isPortDisabled = ({ kind, port }: OwnedPort): boolean =>
   kind === 'router' ? !port.enabled : port.state === 'disabled';
 
 /** Returns the kind that a port's peer must have. Only a switch port of type `switch` leads to another switch. */
-const peerKind = (one: OwnedPort) => (one.kind === 'switch' && one.port.type === 'switch' ? 'switch' : 'router');
+const getExpectedPeerKind = (ownedPort: OwnedPort) =>
+  ownedPort.kind === 'switch' && ownedPort.port.type === 'switch' ? 'switch' : 'router';

@@ -13,24 +13,19 @@ import { plural } from '../text/sentences.ts';
 
 /**
  * Lists the requirements on a database's own replicas under which it stays writable, given that it has a leader or can
- * elect one. `can-write.ts` adds the requirements on the rest of the lab. The fields of a requirement:
- * - `count` of the `nodes` must survive. `...unsatisfiable` sets both so that the requirement always fails.
- * - `onlyIfLost`: the requirement only applies if all these nodes are lost.
- * - `unlessLost`: the requirement does not apply if this node is lost.
- * - `maybe`: the failure is possible rather than certain.
+ * elect one. `can-write.ts` adds the requirements on the rest of the lab.
+ * A requirement says that `count` of its `nodes` must survive. One with `...unsatisfiable` fails whenever it applies.
  */
 export function listDatabaseRequirements(database: DatabaseView, tally: Tally): readonly WriteRequirement[] {
   // A leader that refuses clients is an outage, unless the other servers forward writes to it.
-  const refusal = database.replicas.find(({ node }) => node === tally.leader)?.refusesClients;
-  const outage = database.outage?.why ?? (database.traits.forwardsWrites === true ? undefined : refusal);
+  const leaderRefusal = database.replicas.find(({ node }) => node === tally.leader)?.refusesClients;
+  const outageReason = database.outage?.why ?? (database.traits.forwardsWrites === true ? undefined : leaderRefusal);
+  const { votes: electsLeader } = tally;
   const requirements: readonly WriteRequirement[] = [
-    // `listLinkedQuorumRequirements` takes link faults into account, and returns null if none matter.
-    ...(tally.votes
-      ? (listLinkedQuorumRequirements(database, tally) ?? [plainQuorumRequirement(database, tally)])
-      : []),
-    ...(outage === undefined ? [] : [{ cause: 'outage', why: outage, ...unsatisfiable } as const]),
-    ...(tally.votes
-      ? [...electionRequirements(database, tally), ...candidateRequirements(database, tally)]
+    ...(electsLeader ? quorumRequirements(database, tally) : []),
+    ...(outageReason === undefined ? [] : [{ cause: 'outage', why: outageReason, ...unsatisfiable } as const]),
+    ...(electsLeader
+      ? [...refusingVoterRequirements(database, tally), ...electableVoterRequirements(database, tally)]
       : promotionRequirements(database, tally)),
     ...listReachabilityRequirements(database, tally),
     ...predictionRequirements(database, tally),
@@ -40,11 +35,17 @@ export function listDatabaseRequirements(database: DatabaseView, tally: Tally): 
 
 /** Builds the requirement that enough voters for a quorum survive. */
 export function quorumRequirement(
-  short: string,
-  { voting, needed, voters }: Pick<Tally, 'voting' | 'needed' | 'voters'>,
+  databaseName: string,
+  { voting: workingVoters, needed: quorumSize, voters: voterCount }: Pick<Tally, 'voting' | 'needed' | 'voters'>,
 ): WriteRequirement {
-  const why = `${short} needs ${needed} of ${voters} ${plural(voters, 'vote', 'votes')}`;
-  return { cause: 'no-quorum', why, nodes: voting, count: needed };
+  const why = `${databaseName} needs ${quorumSize} of ${voterCount} ${plural(voterCount, 'vote', 'votes')}`;
+  return { cause: 'no-quorum', why, nodes: workingVoters, count: quorumSize };
+}
+
+/** Returns the requirements for a quorum, which take link faults into account if any of them matter. */
+function quorumRequirements(database: DatabaseView, tally: Tally): readonly WriteRequirement[] {
+  const requirementsWithLinkFaults = listLinkedQuorumRequirements(database, tally);
+  return requirementsWithLinkFaults ?? [plainQuorumRequirement(database, tally)];
 }
 
 /**
@@ -60,20 +61,20 @@ const plainQuorumRequirement = (database: DatabaseView, tally: Tally): WriteRequ
  * a voter that accepts clients must survive. In other databases, losing the leader is a risk, because a refusing voter
  * could be elected.
  */
-function electionRequirements(
-  { replicas, traits, short, outage }: DatabaseView,
-  { voting, leader }: Tally,
+function refusingVoterRequirements(
+  { replicas, traits, short: databaseName, outage }: DatabaseView,
+  { voting: workingVoters, leader }: Tally,
 ): readonly WriteRequirement[] {
   const canAnyServerWrite = traits.leaderless === true || traits.forwardsWrites === true;
   const refusingVoters = replicas.flatMap(({ node, refusesClients: why }) => {
     // A refusal by the only server that serves writes is already reported as an outage.
     const isSoleWriter = node === leader && !canAnyServerWrite;
-    return why === undefined || isSoleWriter || !voting.includes(node) ? [] : [{ node, why }];
+    return why === undefined || isSoleWriter || !workingVoters.includes(node) ? [] : [{ node, why }];
   });
   if (canAnyServerWrite && refusingVoters.length > 0) {
     // The outage already gives the reason, which each node would only repeat.
     if (outage !== undefined) return [];
-    const acceptingVoters = voting.filter((node) => !refusingVoters.some((one) => one.node === node));
+    const acceptingVoters = workingVoters.filter((node) => !refusingVoters.some((one) => one.node === node));
     return [
       { cause: 'outage', why: refusingVoters.map(({ why }) => why).join('; '), nodes: acceptingVoters, count: 1 },
     ];
@@ -81,7 +82,7 @@ function electionRequirements(
   if (leader === null) return [];
   return refusingVoters.map(({ node, why }) => ({
     cause: 'bad-successor',
-    why: `${node} could become the ${traits.words.leader} of ${short}, but ${why}`,
+    why: `${node} could become the ${traits.words.leader} of ${databaseName}, but ${why}`,
     maybe: true,
     ...unsatisfiable,
     onlyIfLost: [leader],
@@ -89,18 +90,18 @@ function electionRequirements(
   }));
 }
 
-/** Requires that a voter survives that can become the leader. One that is `passedOver` votes, but cannot be elected. */
-function candidateRequirements(
-  { replicas, traits, short }: DatabaseView,
-  { voting, leader }: Tally,
+/** Requires that a voter survives that can become the leader. Some replicas vote, but cannot be elected. */
+function electableVoterRequirements(
+  { replicas, traits, short: databaseName }: DatabaseView,
+  { voting: workingVoters, leader }: Tally,
 ): readonly WriteRequirement[] {
-  const isPassedOver = (name: string) => replicas.some((one) => one.node === name && one.passedOver !== undefined);
-  const electableVoters = voting.filter((node) => node === leader || !isPassedOver(node));
-  if (electableVoters.length === voting.length) return [];
+  const isUnelectable = (name: string) => replicas.some((one) => one.node === name && one.passedOver !== undefined);
+  const electableVoters = workingVoters.filter((node) => node === leader || !isUnelectable(node));
+  if (electableVoters.length === workingVoters.length) return [];
   return [
     {
       cause: 'no-successor',
-      why: `No voter of ${short} can become its ${traits.words.leader}`,
+      why: `No voter of ${databaseName} can become its ${traits.words.leader}`,
       nodes: electableVoters,
       count: 1,
     },
@@ -113,21 +114,26 @@ function candidateRequirements(
  */
 function promotionRequirements(database: DatabaseView, { leader }: Tally): readonly WriteRequirement[] {
   if (leader === null) return [];
-  const { promotedBy, short, needsFollowers, successorsNeeded: successors = 1 } = database;
+  const {
+    promotedBy: failoverManager,
+    short: databaseName,
+    needsFollowers: confirmations,
+    successorsNeeded = 1,
+  } = database;
+  const { count: confirmationsNeeded = 0, among: confirmingNodes } = confirmations ?? {};
   const phrases = getRolePhrases(database);
   const primaryNodes = [leader];
   const primary = database.replicas.find(({ node }) => node === leader);
   const confirmationRequirement = (count: number): WriteRequirement => ({
     cause: 'unconfirmed',
-    why: `Commits wait for ${phrases.backups(needsFollowers?.count ?? 0)}`,
+    why: `Commits wait for ${phrases.backups(confirmationsNeeded)}`,
     nodes:
-      needsFollowers?.among?.filter((node) => !isCutFrom(primary, node)) ??
+      confirmingNodes?.filter((node) => !isCutFrom(primary, node)) ??
       listReplicatingBackups(database).map(({ node }) => node),
     count,
   });
-  const confirmationsNeeded = needsFollowers?.count ?? 0;
   const commitRequirements = confirmationsNeeded === 0 ? [] : [confirmationRequirement(confirmationsNeeded)];
-  if (promotedBy === undefined)
+  if (failoverManager === undefined)
     return [
       {
         cause: 'by-hand',
@@ -141,11 +147,11 @@ function promotionRequirements(database: DatabaseView, { leader }: Tally): reado
     {
       cause: 'no-successor',
       why:
-        successors > 1
-          ? `${promotedBy} needs ${phrases.backups(successors)} of ${short} to promote one`
-          : `No ${phrases.backup} of ${short} can take over`,
+        successorsNeeded > 1
+          ? `${failoverManager} needs ${phrases.backups(successorsNeeded)} of ${databaseName} to promote one`
+          : `No ${phrases.backup} of ${databaseName} can take over`,
       nodes: listFailoverReadyNodes(database),
-      count: successors,
+      count: successorsNeeded,
       onlyIfLost: primaryNodes,
     },
     ...unfitSuccessorRequirements(database, leader),
@@ -170,8 +176,8 @@ function unfitSuccessorRequirements(database: DatabaseView, leader: string): rea
   }
   return listPromotableReplicas(database).flatMap((replica): readonly WriteRequirement[] => {
     const why = leaderAndSuccessors.includes(replica.node) ? null : explainUnfitCandidate(replica, database);
-    // A manager that checks replication skips a replica that is out of sync, but does not notice one that refuses
-    // clients.
+    // A manager that only promotes in-sync replicas skips the others. It can still promote an in-sync replica that is
+    // unfit because it refuses clients.
     const isSkippedByManager = database.promotesInSync === true && !listReplicatingBackups(database).includes(replica);
     if (why === null || isSkippedByManager) return [];
     const sentence = `${database.promotedBy} could promote ${replica.node}, but ${why}`;
@@ -189,11 +195,13 @@ function unfitSuccessorRequirements(database: DatabaseView, leader: string): rea
 }
 
 /** Returns the node that the manager predicts it would promote if exactly these nodes were lost. */
-function findPredictedSuccessor({ predictions = [] }: DatabaseView, lost: readonly string[]): string | undefined {
-  const { active } =
-    predictions.find(({ without }) => without.length === lost.length && lost.every((node) => without.includes(node))) ??
-    {};
-  return active === undefined || lost.includes(active) ? undefined : active;
+function findPredictedSuccessor({ predictions = [] }: DatabaseView, lostNodes: readonly string[]): string | undefined {
+  const prediction = predictions.find(
+    ({ without: assumedLost }) =>
+      assumedLost.length === lostNodes.length && lostNodes.every((node) => assumedLost.includes(node)),
+  );
+  const successor = prediction?.active;
+  return successor === undefined || lostNodes.includes(successor) ? undefined : successor;
 }
 
 /**
@@ -201,17 +209,17 @@ function findPredictedSuccessor({ predictions = [] }: DatabaseView, lost: readon
  * because the manager does not know whether the replica that it chooses has all writes.
  */
 function predictionRequirements(database: DatabaseView, { leader }: Tally): readonly WriteRequirement[] {
-  return (database.predictions ?? []).flatMap(({ without: lostNodes, fails, active }): readonly WriteRequirement[] => {
-    // If the `lostNodes` fail, either the failover fails for the reason `fails`, or the manager makes the node `active`
-    // the primary.
-    if (fails !== undefined) return [{ cause: 'predicted', why: fails, ...unsatisfiable, onlyIfLost: lostNodes }];
-    if (active === undefined || active === leader || lostNodes.includes(active)) return [];
-    const chosen = database.replicas.find(({ node }) => node === active);
-    const isInSync = chosen !== undefined && listReplicatingBackups(database).includes(chosen);
-    const unfitReason = chosen && explainUnfitCandidate(chosen, database);
-    const why = unfitReason ?? (isInSync ? null : `${active} is not known to be in sync`);
+  return (database.predictions ?? []).flatMap((prediction): readonly WriteRequirement[] => {
+    const { without: lostNodes, fails: failureReason, active: successor } = prediction;
+    if (failureReason !== undefined)
+      return [{ cause: 'predicted', why: failureReason, ...unsatisfiable, onlyIfLost: lostNodes }];
+    if (successor === undefined || successor === leader || lostNodes.includes(successor)) return [];
+    const successorReplica = database.replicas.find(({ node }) => node === successor);
+    const isInSync = successorReplica !== undefined && listReplicatingBackups(database).includes(successorReplica);
+    const unfitReason = successorReplica === undefined ? null : explainUnfitCandidate(successorReplica, database);
+    const why = unfitReason ?? (isInSync ? null : `${successor} is not known to be in sync`);
     if (why === null) return [];
-    const sentence = `${database.promotedBy ?? 'The manager'} would promote ${active}, but ${why}`;
-    return [{ cause: 'bad-successor', why: sentence, ...unsatisfiable, onlyIfLost: lostNodes, unlessLost: active }];
+    const sentence = `${database.promotedBy ?? 'The manager'} would promote ${successor}, but ${why}`;
+    return [{ cause: 'bad-successor', why: sentence, ...unsatisfiable, onlyIfLost: lostNodes, unlessLost: successor }];
   });
 }

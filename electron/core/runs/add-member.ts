@@ -20,21 +20,22 @@ const formsCluster = ({ recipe, request }: LabWithRecipe) => recipe.formsCluster
 
 /**
  * Reads the lab that a new node is about to join. If an election blocks the join, first waits for the election to end.
- * @param isSettling whether a member has just left. If so, this waits until nothing at all blocks the join
+ * @param hasMemberJustLeft if true, waits until nothing at all blocks the join
  */
-export async function readLabForJoin(deps: RunsDeps, name: string, isSettling = false): Promise<LabWithRecipe> {
+export async function readLabForJoin(deps: RunsDeps, name: string, hasMemberJustLeft = false): Promise<LabWithRecipe> {
   const lab = await readLab(deps, name);
   const isElecting = ({ databases }: LabView) =>
-    databases.map(getTally).some(({ state, votes }) => votes && state === 'no-leader');
-  const findObstacle = (view: LabView) => (isSettling || isElecting(view) ? explainJoinRefusal(view) : null);
-  if (lab.view === null || !formsCluster(lab) || findObstacle(lab.view) === null) return lab;
+    databases.map(getTally).some(({ state, votes: electsLeader }) => electsLeader && state === 'no-leader');
+  const findObstacle = (view: LabView) => (hasMemberJustLeft || isElecting(view) ? explainJoinRefusal(view) : null);
+  const mustWait = lab.view !== null && formsCluster(lab) && findObstacle(lab.view) !== null;
+  if (!mustWait) return lab;
   try {
     await deps.labs.waitFor(name, findObstacle, {
       timeout: planInspectTimeoutMs,
       signal: new AbortController().signal,
     });
   } catch (error) {
-    // Ignore the timeout: the guard in `buildJoinSteps` reports what still blocks the join.
+    // Ignore the timeout: `buildJoinSteps` reports what still blocks the join.
     if (!(error instanceof LabError) || error.code !== 'step/timeout') throw error;
   }
   return readLab(deps, name);
@@ -42,8 +43,7 @@ export async function readLabForJoin(deps: RunsDeps, name: string, isSettling = 
 
 /**
  * Builds the steps that add `node` to the lab's cluster: the recipe's checks, then the image build if one is needed,
- * then the recipe's changes. If the join fails, its steps are undone. So each change gets a guard against an undo that
- * would break the cluster.
+ * then the recipe's changes. A failed join is undone, so each change whose undo could break the cluster gets a guard.
  * @throws LabError 'input/invalid' if the node cannot join
  */
 export async function buildJoinSteps(deps: RunsDeps, lab: LabWithRecipe, node: string): Promise<readonly Step[]> {
@@ -54,7 +54,7 @@ export async function buildJoinSteps(deps: RunsDeps, lab: LabWithRecipe, node: s
   const { image, build } = await chooseImage(deps, lab);
   if (view !== null && formsCluster(lab)) refuseJoin(view);
   const steps = recipe.addMember({ ...labState, image, node });
-  refuseUnavailable(lab, steps, node);
+  refuseIfNeededNodeIsDown(lab, steps, node);
   const changes = steps.filter((step) => !isCheckStep(step));
   return [
     ...steps.filter(isCheckStep),
@@ -66,8 +66,8 @@ export async function buildJoinSteps(deps: RunsDeps, lab: LabWithRecipe, node: s
 /** Adds a guard to a join step, so that its undo is refused while the cluster still depends on the new node. */
 function withUndoGuard(step: Step, node: string): Step {
   if (step.kind === 'nodes') return { ...step, undoGuard: (view) => explainWhyNodeIsNeeded(view, node) };
-  // An undo with `undoAtOnce` only restarts what its step stopped. Such an undo does not remove the node from the
-  // cluster, so it needs no guard.
+  // An immediate undo only restarts what its step stopped. The node stays in the cluster, so such an undo needs no
+  // guard.
   const undoLeavesCluster = step.kind === 'commands' && step.undo !== undefined && step.undoAtOnce !== true;
   return undoLeavesCluster ? { ...step, undoGuard: (view) => explainLeaveRefusal(view, node) } : step;
 }
@@ -77,31 +77,34 @@ async function chooseImage(deps: RunsDeps, lab: LabWithRecipe): Promise<{ image:
   const imageInUse = await findImageInUse(deps.engine, lab.recipe, lab);
   if (imageInUse !== null) return { image: imageInUse, build: [] };
   const image = chooseNewNodeImage(lab.found.nodes, await getLabImages(deps, lab.recipe, lab));
-  // The image may be missing, because the lab may have been deployed by another version of Quorate, which has different
-  // images.
+  // The image may be missing if another version of Quorate, which has different images, deployed the lab.
   const { vm } = lab.request;
-  const isBuilt = !vm && (await deps.engine.images.has(image.tag));
-  return { image: image.tag, build: isBuilt ? [] : [imageStep(image, vm)] };
+  const isKnownToExist = !vm && (await deps.engine.images.has(image.tag));
+  return { image: image.tag, build: isKnownToExist ? [] : [imageStep(image, vm)] };
 }
 
 /**
  * Refuses the join if a step needs an existing node that is not running, such as the node that holds the certificate
  * authority.
  */
-function refuseUnavailable({ request, found }: LabWithRecipe, steps: readonly Step[], joining: string): void {
+function refuseIfNeededNodeIsDown(
+  { request, found }: LabWithRecipe,
+  steps: readonly Step[],
+  joiningNode: string,
+): void {
   for (const step of steps.filter(({ kind }) => kind !== 'wait')) {
-    const neededNodes = listStepNodes(step).filter((node) => node !== joining);
+    const neededNodes = listStepNodes(step).filter((node) => node !== joiningNode);
     const getNodeState = (name: string) => found.nodes.find((existing) => existing.node === name)?.state;
     const node = neededNodes.find((one) => getNodeState(one) !== 'running');
     if (node === undefined) continue;
+    const nodeExists = getNodeState(node) !== undefined;
     const remedy = { do: getNodeState(node) === 'paused' ? 'resume' : 'start', nodes: [node] } as const;
     throw new LabError(
       'input/invalid',
       `No node can join, because "${step.title}" needs ${node}, which is not running.`,
       {
         field: 'node',
-        // A node that no longer exists cannot be started, so there is no fix.
-        ...(getNodeState(node) !== undefined && { fix: quoteRemedy(request.name, remedy) }),
+        ...(nodeExists && { fix: quoteRemedy(request.name, remedy) }),
       },
     );
   }

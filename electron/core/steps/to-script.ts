@@ -5,7 +5,7 @@ import { formatCommandParts, toShellVariableName } from './command-line.ts';
 import { listLedgerCommands } from './ledger.ts';
 import type { NodeCommand, Step } from './step.ts';
 
-/** What an exported script needs besides the steps: the lab's name, and the engine's command lines. */
+/** What an exported script needs besides the steps. */
 export interface ScriptOptions {
   readonly lab: string;
   readonly lines: ScriptCommandLines;
@@ -22,7 +22,7 @@ export function formatPlanAsScript(steps: readonly Step[], options: ScriptOption
   const hasVolumes = steps.some(
     (step) => step.kind === 'nodes' && step.nodes.some(({ volumes = [] }) => volumes.length > 0),
   );
-  const head = [
+  const header = [
     '#!/bin/sh',
     `# ${options.title}`,
     '# To remove the lab:',
@@ -30,7 +30,7 @@ export function formatPlanAsScript(steps: readonly Step[], options: ScriptOption
     'set -eu',
   ];
   const body = steps.flatMap((step) => ['', `# ${step.title}`, ...formatNote(step), ...formatStep(step, options)]);
-  return [...head, ...body, ''].join('\n');
+  return [...header, ...body, ''].join('\n');
 }
 
 /** Formats the step's note as comment lines. */
@@ -39,7 +39,7 @@ function formatNote({ note }: Step): readonly string[] {
 }
 
 /**
- * Formats the shell lines of one step. `lines` builds the engine's commands.
+ * Formats the shell lines of one step.
  * @throws LabError for a `procedure` step
  */
 function formatStep(step: Step, options: ScriptOptions): readonly string[] {
@@ -89,15 +89,16 @@ function formatExec(command: NodeCommand, { lines, lab }: ScriptOptions): string
   const readsStdin = body !== null;
   const execPrefix = lines.exec(`${lab}-${command.node}`, readsStdin);
   const line = `${execPrefix} ${open}`;
-  const hereDocument = body === null ? '' : `\n${body}`;
+  const stdinSuffix = readsStdin ? `\n${body}` : '';
   if (command.expectsFailure === true) {
     const message = formatShellLine([`Expected failure, but it succeeded: ${command.words.join(' ')}`]);
-    return `# This command is expected to fail:\nif ${line}; then echo ${message} >&2; exit 1; fi${hereDocument}`;
+    return `# This command is expected to fail:\nif ${line}; then echo ${message} >&2; exit 1; fi${stdinSuffix}`;
   }
-  if (command.capture === undefined) return `${line}${hereDocument}`;
+  if (command.capture === undefined) return `${line}${stdinSuffix}`;
   const variable = toShellVariableName(command.capture.name);
   // The delimiter of a here-document must be alone on its line, so the `)` then goes on the next one.
-  const assignment = `${variable}=$(${line}${hereDocument}${body === null ? '' : '\n'})`;
+  const closingParenthesis = readsStdin ? '\n)' : ')';
+  const assignment = `${variable}=$(${line}${stdinSuffix}${closingParenthesis}`;
   if (command.capture.lastLineOnly !== true) return assignment;
   return `${assignment}\n${variable}=$(printf '%s\\n' "$${variable}" | tail -n 1)`;
 }

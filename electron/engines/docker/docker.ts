@@ -46,10 +46,10 @@ import { removeVolume, listLabVolumes } from './volumes.ts';
 
 export interface DockerEngineOptions {
   readonly address: DockerAddress;
-  /** The address as shown in messages. */
+  /** The address as shown in messages. Defaults to `kind`. */
   readonly text?: string;
   readonly kind: 'docker' | 'podman';
-  /** The command line program, see `EngineTraits.cli`. Defaults to `kind`. */
+  /** The command line program that appears in commands shown to the user. Defaults to `kind`. */
   readonly cli?: string;
   /** False for an engine on another machine. */
   readonly isLocal?: boolean;
@@ -74,9 +74,10 @@ const startGapMs = 50;
 
 /**
  * Creates the `Engine` for Docker, or for Podman, whose service has the same API (v1.41). Does not connect until the
- * first call. The engine mostly delegates to the other modules of this folder. It adds three things: checks that a call
- * needs no unsupported feature (`assertSupported`), throttling of node starts and removals, and `links`, which applies
- * link faults and so takes part in starting and removing nodes.
+ * first call. The engine mostly delegates to the other modules of this folder. In addition, it:
+ * - checks that a call needs no unsupported feature
+ * - throttles node starts and removals
+ * - tells the sidecars that apply link faults when a node starts or is removed
  */
 export function createDockerEngine(options: DockerEngineOptions): Engine {
   const { kind, buildArguments = () => Promise.resolve({}) } = options;
@@ -89,7 +90,7 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
   const limitRemovals = pLimit(maxConcurrentRemovals);
   const staggerStart = createStaggeredScheduler(startGapMs);
   let traits = buildTraits(options, options.unsupportedFeatures);
-  const links = new SidecarLinks(api, kind, () => traits);
+  const linkSidecars = new SidecarLinks(api, kind, () => traits);
   const assertSupported = (...required: readonly EngineAbility[]) => assertEngineSupports({ traits }, required);
   const isSupported = (ability: EngineAbility) => findUnsupportedFeature({ traits }, [ability]) === undefined;
   return {
@@ -131,7 +132,8 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
         };
         return createNode(api, kind, { ...spec, ...supportedSettings }, signal);
       },
-      start: (id, onCommand) => staggerStart(() => links.startNode(id, () => startDockerNode(api, id), onCommand)),
+      start: (id, onCommand) =>
+        staggerStart(() => linkSidecars.startNode(id, () => startDockerNode(api, id), onCommand)),
       stop: (id, graceSeconds) => stopDockerNode(api, id, graceSeconds),
       kill: (id) => killDockerNode(api, id),
       pause: async (id) => {
@@ -140,13 +142,13 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
       },
       unpause: (id) => unpauseDockerNode(api, id),
       remove: async (id, removal) => {
-        await links.releaseNode(id, removal?.keepVolumes === true);
+        await linkSidecars.releaseNode(id, removal?.keepVolumes === true);
         await limitRemovals(() => removeNode(api, id, removal));
       },
       connect: (id, network, address) => connectContainer(api, id, network, address),
       disconnect: (id, network) => disconnectContainer(api, id, network),
     },
-    links,
+    links: linkSidecars,
     sidecars: createDockerSidecars(api, kind),
     volumes: { list: (lab) => listLabVolumes(api, lab), remove: (name) => removeVolume(api, name) },
     snapshots: {
@@ -160,8 +162,8 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
     exec: (id, command, execOptions) => execInNode({ sessions, agents }, id, command, execOptions),
     attach: (id, command, attachOptions) => attachToCommand({ sessions, agents }, id, command, attachOptions),
     copyInto: (id, files) => copyInto(api, id, files),
-    // Returning false declines the upload. A remote engine declines because the network to it is the bottleneck, so
-    // this method would be no faster than a command in the node.
+    // The result is false if the file was not uploaded, and the caller then sends it through a command in the node. A
+    // remote engine always returns false, because the network to it is the bottleneck for both methods.
     copyLargeInto: async (id, file, signal) => options.isLocal !== false && copyLargeInto(api, id, file, signal),
     copyFrom: async (id, path) => requireWholeFile(await copyEndFrom(api, id, path, maxWholeFileBytes), path),
     copyEndFrom: (id, path, maxBytes) => copyEndFrom(api, id, path, maxBytes),
@@ -187,9 +189,9 @@ function buildTraits(
   { kind, cli = kind }: DockerEngineOptions,
   unsupportedFeatures: readonly UnsupportedFeature[] = [],
 ): EngineTraits {
-  const lines = createDockerCommandLines(cli, unsupportedFeatures);
-  // `script` has the command lines for exported scripts, which are the same as the engine's own.
-  const traits = { kind, cli, lines, script: lines, hasSidecars: true as const };
+  const commandLines = createDockerCommandLines(cli, unsupportedFeatures);
+  // Exported scripts use the same command lines as the engine.
+  const traits = { kind, cli, lines: commandLines, script: commandLines, hasSidecars: true as const };
   if (unsupportedFeatures.length === 0) return traits;
   const hasNoMemoryLimit = unsupportedFeatures.some(({ abilities }) => abilities.includes('memory-limit'));
   return {
@@ -208,9 +210,11 @@ async function checkHealth(
   { kind, text = kind, isLocal = true }: DockerEngineOptions,
 ): Promise<Pick<EngineFacts, 'health' | 'unsupportedFeatures'>> {
   try {
-    return await readEngineFacts(api, { tried: [`${text}: responds`], isLocal });
+    const connectionAttempts = [`${text}: responds`];
+    return await readEngineFacts(api, { tried: connectionAttempts, isLocal });
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
+    const connectionAttempts = [`${text}: ${error.message}`];
     const health: EngineFacts['health'] = {
       state: error.code === 'engine/denied' ? 'denied' : 'stopped',
       engine: kind,
@@ -218,7 +222,7 @@ async function checkHealth(
       apiVersion: null,
       cores: null,
       memoryMiB: null,
-      tried: [`${text}: ${error.message}`],
+      tried: connectionAttempts,
       message: error.message,
       fix: error.fix ?? '',
     };

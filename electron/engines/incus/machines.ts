@@ -9,31 +9,32 @@ import type { InstanceResponse } from './instance.ts';
 /** The memory that a virtual machine gets in addition to its node's limit, for its kernel and the Incus agent. */
 export const machineOverheadMiB = 192;
 
-/** How long a virtual machine may take to boot, and the delay between attempts to reach its agent. */
-const bootMs = { timeout: 120_000, pause: 250 };
+/** How long a virtual machine may take to boot. */
+const bootTimeoutMs = 120_000;
+const bootRetryDelayMs = 250;
 
 /**
- * The device that supplies the Incus agent as a drive. Debian's kernel for virtual machines cannot mount the 9p share
- * that normally holds it.
+ * The device that supplies the Incus agent as a drive. Normally the agent is on a 9p share, which Debian's kernel for
+ * virtual machines cannot mount.
  */
 export const agentDrive = { agent: { type: 'disk', source: 'agent:config' } } as const;
 
 /**
- * Returns the device name of a volume. The virtual machine finds the volume by this name in the disk's serial number,
- * which is too short for the volume's own name.
+ * Returns the device name of a volume. The guest finds a volume by its disk's serial number, which contains this name.
+ * The volume's own name would be too long for a serial number.
  */
 export const getVolumeDeviceName = (index: number): string => `volume${index}`;
 
 /**
- * Builds the Incus settings of a virtual machine. `resources/incus-vm/init` reads `user.node` in the guest.
- * @param paths the mount points of its volumes
+ * Builds the Incus settings of a virtual machine. In the guest, the init script (`resources/incus-vm/init`) reads the
+ * shell variables in the setting `user.node`.
  */
 export function buildMachineConfig(
   memoryMiB: number,
   environment: Readonly<Record<string, string>>,
-  paths: readonly string[],
+  volumePaths: readonly string[],
 ): Readonly<Record<string, string>> {
-  const volumeLines = paths.map((path, index) => `${getVolumeDeviceName(index)} ${path}`).join('\n');
+  const volumeLines = volumePaths.map((path, index) => `${getVolumeDeviceName(index)} ${path}`).join('\n');
   const exportLines = Object.entries(environment).map(([name, value]) => `export ${name}=${formatShellLine([value])}`);
   return {
     'limits.memory': `${memoryMiB + machineOverheadMiB}MiB`,
@@ -41,7 +42,7 @@ export function buildMachineConfig(
     // The disk boots through BIOS rather than UEFI.
     'security.csm': 'true',
     'security.secureboot': 'false',
-    'user.volumes': JSON.stringify(paths),
+    'user.volumes': JSON.stringify(volumePaths),
     'user.node': [...exportLines, `volumes=${formatShellLine([volumeLines])}`].join('\n'),
   };
 }
@@ -59,18 +60,18 @@ export async function listMachineCapableHosts(
   hosts: readonly ClusterHost[],
 ): Promise<readonly string[]> {
   const onlineHosts = hosts.filter(({ isOnline }) => isOnline).map(({ name }) => name);
-  const servers = await Promise.all(
-    onlineHosts.map((target) =>
+  const hostInfos = await Promise.all(
+    onlineHosts.map((host) =>
       // `driver` is e.g. `lxc | qemu`.
       api.json<{ readonly environment: { readonly driver: string } }>({
         method: 'GET',
         path: '',
-        query: { target },
-        purpose: `ask whether ${target} can run virtual machines`,
+        query: { target: host },
+        purpose: `ask whether ${host} can run virtual machines`,
       }),
     ),
   );
-  const capableHosts = onlineHosts.filter((_name, index) => servers[index]?.environment.driver.includes('qemu'));
+  const capableHosts = onlineHosts.filter((_name, index) => hostInfos[index]?.environment.driver.includes('qemu'));
   if (capableHosts.length > 0) return capableHosts;
   throw new LabError(
     'input/invalid',
@@ -83,7 +84,8 @@ export async function listMachineCapableHosts(
 }
 
 /**
- * Retries a request while its virtual machine boots: Incus reports a machine as running before its agent is.
+ * Retries a request while its virtual machine boots: Incus reports a machine as running before the Incus agent in it
+ * has started.
  * @throws LabError 'engine/refused' if the boot times out
  */
 export async function retryWhileBooting<T>(
@@ -91,7 +93,7 @@ export async function retryWhileBooting<T>(
   request: () => Promise<T>,
   signal?: AbortSignal,
 ): Promise<T> {
-  const timeoutMs = bootMs.timeout * timeoutFactor;
+  const timeoutMs = bootTimeoutMs * timeoutFactor;
   const deadlineAt = Date.now() + timeoutMs;
   for (;;) {
     try {
@@ -105,7 +107,7 @@ export async function retryWhileBooting<T>(
           fix: 'To see what it printed: `incus console --show-log NAME`',
         });
     }
-    await setTimeout(bootMs.pause * timeoutFactor);
+    await setTimeout(bootRetryDelayMs * timeoutFactor);
     if (signal?.aborted === true) throw new LabError('cancelled', 'Cancelled.');
   }
 }

@@ -6,15 +6,16 @@ import { readNodeFile } from './read-file.ts';
 const timeoutMs = 3000;
 
 /**
- * Reads the free bytes on the file system that holds a path in a node, as `df` shows them. Links are followed.
+ * Reads the free bytes on the file system that holds a path in a node, as `df` shows them. Symbolic links are followed.
  * @param user the user to check as, if root may not enter the folder
  * @returns null if the path does not exist, or the node does not respond
  */
 export async function readFreeBytes(sockets: NodeSockets, path: string, user?: string): Promise<number | null> {
   try {
-    // The relay in the node treats `space:PATH` as a pseudo-file that contains the number of free bytes.
-    const kind = user === undefined ? 'space' : `space-as:${user}`;
-    const response = await readNodeFile(sockets, `${kind}:${path}`, timeoutMs * sockets.timeoutFactor);
+    // The relay in the node treats `space:PATH` and `space-as:USER:PATH` as pseudo-files that contain the number of
+    // free bytes.
+    const pseudoFilePrefix = user === undefined ? 'space' : `space-as:${user}`;
+    const response = await readNodeFile(sockets, `${pseudoFilePrefix}:${path}`, timeoutMs * sockets.timeoutFactor);
     return response === null ? null : Number(response.toString());
   } catch (error) {
     if (!(error instanceof LabError)) throw error;

@@ -36,7 +36,7 @@ const defaultMemoryBytes = 256 * 1024 * 1024;
 
 /**
  * Builds the stored description of a new node, without network interfaces.
- * @param source the image's configuration, or the saved node that is being restored
+ * @param source the image's configuration or, for a node that is restored from a snapshot, its saved description
  */
 export function buildStoredNode(
   name: string,
@@ -47,7 +47,7 @@ export function buildStoredNode(
 ): StoredNode {
   const nodeEnvironment = body.Env ?? [];
   const memoryMiB = Math.round((body.HostConfig?.Memory || defaultMemoryBytes) / (1024 * 1024));
-  const common = {
+  const commonFields = {
     version: 1,
     id: randomUUID(),
     name,
@@ -57,16 +57,18 @@ export function buildStoredNode(
     image: body.Image,
     volumes: (body.HostConfig?.Mounts ?? []).map(({ Source, Target }) => ({ name: Source, path: Target })),
     interfaces: [],
+    // The networks from which the node is disconnected.
     cut: [],
     started: null,
     finished: null,
     exitCode: null,
   } as const;
-  // A restored node keeps its saved program, hardware and memory size, which its saved memory depends on.
+  // A restored node keeps its saved program, hardware and memory size, because its saved memory state only works with
+  // those.
   if ('saved' in source) {
     const { environment, directory, command, hardware, memoryMiB: savedMemoryMiB } = source.saved;
     return {
-      ...common,
+      ...commonFields,
       environment,
       directory,
       command,
@@ -77,16 +79,19 @@ export function buildStoredNode(
   }
   const { config, hardware } = source;
   return {
-    ...common,
+    ...commonFields,
     environment: [...(config.Env ?? []), ...nodeEnvironment],
     directory: config.WorkingDir || '/',
-    command: [...asUser(config.User), ...(config.Entrypoint ?? []), ...(config.Cmd ?? [])],
+    command: [...buildUserPrefix(config.User), ...(config.Entrypoint ?? []), ...(config.Cmd ?? [])],
     memoryMiB,
     labels: body.Labels ?? {},
     hardware,
   };
 }
 
-/** Returns the command prefix that runs a command as the image's user (setpriv(1)). */
-const asUser = (user = ''): readonly string[] =>
+/**
+ * Returns the command prefix that runs a command as `user`, with setpriv(1). An image that names no user needs no
+ * prefix.
+ */
+const buildUserPrefix = (user = ''): readonly string[] =>
   user === '' ? [] : ['/usr/bin/setpriv', '--reuid', user, '--regid', user, '--init-groups'];

@@ -8,15 +8,15 @@ import type { TrialStage } from '../trial-stage.ts';
 import { listPartitionSides } from '../faults/failover-driver.ts';
 import type { Trial } from '../trial.ts';
 
-/** How long a step waits for a node to have the role that it names. An election can take half of that. */
+/** How long a step waits for some node to have the role that the step names. An election can take half of that time. */
 const roleTimeoutMs = 60_000;
 
 /**
- * Resolves the nodes of an experiment's steps, which can be node names, roles such as `leader`, or aliases that earlier
- * steps defined with `as`.
+ * Resolves the node selectors in an experiment's steps. A selector is a node name, a role such as `leader`, or an alias
+ * that an earlier step defined with the key `as`.
  */
 export class RoleResolver {
-  readonly #aliases = new Map<string, string>();
+  readonly #nodeByAlias = new Map<string, string>();
 
   constructor(
     private readonly stage: TrialStage,
@@ -24,15 +24,15 @@ export class RoleResolver {
   ) {}
 
   /**
-   * Returns the names of a step's nodes according to the current roles, and records the step's alias. If no node has a
-   * role yet, for example during an election, it waits.
+   * Returns the names of a step's nodes according to the current roles, and records the step's alias. If a role that
+   * the step names is vacant, for example during an election, this waits.
    * @throws LabError 'step/timeout' if no node gets the role in time
    */
   async resolveStepNodes(step: ScheduleStep, task: StepTaskContext): Promise<readonly string[]> {
     const { stage, trial } = this;
-    const selectors = step.nodes.map((selector) => this.#aliases.get(selector) ?? selector);
+    const selectors = step.nodes.map((selector) => this.#nodeByAlias.get(selector) ?? selector);
     let nodes = selectors;
-    // Stores the resolved names in `nodes`, or returns why they cannot be resolved yet.
+    // Stores the resolved names in `nodes` and returns null, or returns why they cannot be resolved yet.
     const tryResolve = (view: LabView) => {
       const context = {
         database: trial.lab.canary.database,
@@ -48,13 +48,15 @@ export class RoleResolver {
         return error.message;
       }
     };
-    if (selectors.some((selector) => findRole(selector, trial.lab.recipe.info.databases) !== undefined)) {
+    const namesRole = selectors.some((selector) => findRole(selector, trial.lab.recipe.info.databases) !== undefined);
+    if (namesRole) {
       // Inspect the lab first, because the cached view could be from before the previous fault.
       let unmetReason = tryResolve(await stage.inspectLab());
       if (unmetReason) unmetReason = await stage.waitFor(task, roleTimeoutMs, tryResolve);
       if (unmetReason !== null) throw new LabError('step/timeout', `After ${roleTimeoutMs / 1000} s: ${unmetReason}`);
     }
-    if (step.as !== undefined && nodes[0] !== undefined) this.#aliases.set(step.as, nodes[0]);
+    const { as: alias } = step;
+    if (alias !== undefined && nodes[0] !== undefined) this.#nodeByAlias.set(alias, nodes[0]);
     return nodes;
   }
 }

@@ -10,38 +10,43 @@ import { SeriesBatches } from './series-batches.ts';
 import { createWriteScore, type WriteLedger, type WriteScore } from './write-ledger.ts';
 import type { ClientPlacement } from './placement.ts';
 
+/** The time for a new client to reach a server, before its failures count. */
+const connectTimeoutMs = 1500;
+
 /**
- * `connect`: the time for a new client to reach a server, before its failures count.
- * `holdFailure`: how long a failed write is held back. The engine may yet report that the client's own node has
+ * How long a failed write is held back from the ledger. The engine may yet report that the client's own node has
  * stopped, and the failure then does not count.
  */
-const durationsMs = { connect: 1500, holdFailure: 1000 } as const;
+const failureHoldBackMs = 1000;
 
 /** The factor on the write interval of a client that starts a process for each write. */
 const costlyIntervalFactor = 2.5;
 
 /** The number of writes that stay in the history, for estimating the round-trip time. */
-const retainedWrites = 5;
+const retainedWriteCount = 5;
 
 let clientCount = 0;
 
 type LastWriteStatus = Pick<WritingClient, 'writes' | 'error' | 'server' | 'took'>;
 
 /**
- * The Keep writing client on one side of a partition, or in the whole lab if there is none. It wraps a `SeriesWriter`,
- * passes its results to the ledger (the counts and the list of acknowledged writes), and then drops them to bound its
- * memory.
+ * The Keep writing client on one side of a partition, or in the whole lab if there is no partition. It wraps a
+ * `SeriesWriter` and passes its results to the `WriteLedger`, which counts and tracks writes. It then drops those
+ * results, to bound its memory.
  */
 export class SideClient {
   readonly writer: SeriesWriter;
   readonly batches: SeriesBatches;
   /** This client's counts of acknowledged, failed and lost writes. */
   score: WriteScore = createWriteScore();
-  /** The outcome of the latest write: its result (`writes`), error, server and duration (`took`). */
+  /** The outcome of the latest write. */
   last: LastWriteStatus = { writes: null, error: null, server: null, took: null };
-  /** A short, unique name: `k`, the time in base 36, and one digit that tells clients of the same millisecond apart. */
+  /**
+   * A short, unique name: `k`, the time in base 36, and one digit that tells apart clients created in the same
+   * millisecond.
+   */
   readonly #name = `k${Date.now().toString(36)}${(clientCount++ % 36).toString(36)}`;
-  #lastFlushedWrite = 0;
+  #lastFlushedWriteNumber = 0;
   #shouldWrite = false;
   #isReady = false;
 
@@ -69,19 +74,23 @@ export class SideClient {
     return this.writer.client.remotes.every(({ node }) => node === this.node);
   }
 
-  /** The series that can contain writes which the ledger does not know yet. */
+  /** The series that can contain writes which have not been flushed to the ledger yet. */
   get busySeries(): readonly string[] {
-    return this.batches.listSeriesSince(this.#lastFlushedWrite + 1);
+    return this.batches.listSeriesSince(this.#lastFlushedWriteNumber + 1);
   }
 
   /** Connects, and then starts writing if {@link setWriting} has enabled that. */
   async open(): Promise<void> {
     const { writer, batches, clients } = this;
     writer.open();
-    // Write the mark, the row that registers the series. A failure is ignored here, because it shows again in the first
-    // write.
-    const mark = async () => this.#shouldWrite && writer.query((connection) => connection.mark(batches.current));
-    await catchFailureMessage(clients.changes.retry(neverCancelled, clients.scaleTimeout(durationsMs.connect), mark));
+    // A failure is ignored here, because it shows again in the first write.
+    const registerSeries = async () => {
+      if (!this.#shouldWrite) return false;
+      return writer.query((connection) => connection.mark(batches.current));
+    };
+    await catchFailureMessage(
+      clients.changes.retry(neverCancelled, clients.scaleTimeout(connectTimeoutMs), registerSeries),
+    );
     this.#isReady = true;
     this.setWriting(this.#shouldWrite);
   }
@@ -92,35 +101,40 @@ export class SideClient {
     else this.writer.stop();
   }
 
-  /**
-   * Passes the results so far to the ledger, in the order of their writes.
-   * @param options
-   * - `isMain`: whether this client's pauses count as the lab's downtime.
-   * - `leader`: the node that accepts writes on this side, used if the client cannot tell.
-   * - `end`: only set on the last call. It is `runs` if the client's node is still up. It is `away` if the node is
-   *   down, and failures then do not count.
-   */
-  flushResults(ledger: WriteLedger, options: { isMain: boolean; leader: string | null; end?: 'runs' | 'away' }): void {
+  /** Passes the results so far to the ledger, in the order of their writes. */
+  flushResults(
+    ledger: WriteLedger,
+    options: {
+      /** Whether this client's pauses count as the lab's downtime. */
+      isMain: boolean;
+      /** The node that accepts writes on this side. It is used if the client cannot tell which server took a write. */
+      leader: string | null;
+      /** Only set on the last flush: whether the client's node still `runs`, or is `away` (down). */
+      end?: 'runs' | 'away';
+    },
+  ): void {
     const { history } = this.writer;
-    const { isMain, leader, end } = options;
-    for (const write of history.writes.filter(({ n }) => n > this.#lastFlushedWrite)) {
+    const { isMain: tracksDowntime, leader, end } = options;
+    const isLastFlush = end !== undefined;
+    const countsFailures = end !== 'away';
+    for (const write of history.writes.filter(({ n }) => n > this.#lastFlushedWriteNumber)) {
       const { n, sentAt, endedAt, result } = write;
       const isAcknowledged = result === 'acknowledged' && endedAt !== null;
-      const isPendingOrRecent = endedAt === null || Date.now() - endedAt < durationsMs.holdFailure;
+      const isPendingOrRecent = endedAt === null || Date.now() - endedAt < failureHoldBackMs;
       // Results are passed on in order, so a write that is held back also holds back the later ones.
-      if (!isAcknowledged && end === undefined && isPendingOrRecent) break;
-      this.#lastFlushedWrite = n;
-      if (isAcknowledged) this.#recordAcknowledged(ledger, { ...write, endedAt }, isMain, leader);
-      else if (end !== 'away' && result !== null) {
+      if (!isAcknowledged && !isLastFlush && isPendingOrRecent) break;
+      this.#lastFlushedWriteNumber = n;
+      if (isAcknowledged) this.#recordAcknowledged(ledger, { ...write, endedAt }, tracksDowntime, leader);
+      else if (countsFailures && result !== null) {
         // Prefer a server's own message, if it has refused this write or a later one.
         const { refusal } = this.batches;
         const error = refusal !== null && refusal.n >= n ? refusal.message : write.why;
         this.last = { ...this.last, writes: 'failed', error };
         ledger.recordFailed(this.score, this.placement.lane, sentAt);
-        if (isMain) ledger.pauses.recordFailed(sentAt);
+        if (tracksDowntime) ledger.pauses.recordFailed(sentAt);
       }
     }
-    history.forgetUpTo(this.#lastFlushedWrite - retainedWrites);
+    history.forgetUpTo(this.#lastFlushedWriteNumber - retainedWriteCount);
   }
 
   /** Closes the client. Resolves when no write is in flight. */
@@ -130,36 +144,34 @@ export class SideClient {
     return this.batches.close();
   }
 
-  /**
-   * Adds an acknowledged write to the ledger. Its `stream` identifies the client and server, whose writes replicate in
-   * order, and `replicaNodes` has the nodes known to have it.
-   */
+  /** Adds an acknowledged write to the ledger. */
   #recordAcknowledged(
     ledger: WriteLedger,
     write: ClientWrite & { endedAt: Millis },
-    isMain: boolean,
+    tracksDowntime: boolean,
     leader: string | null,
   ): void {
-    const { n, sentAt, endedAt: at } = write;
+    const { n, sentAt, endedAt: acknowledgedAt } = write;
     const { batches, score, placement, writer } = this;
     const acceptingNode = batches.takeServer(n);
     // A client that only connects to its own node cannot tell which server committed the write.
     const server = (this.needsOwnServer ? null : acceptingNode) ?? leader;
     const series = batches.getSeries(n);
+    // The writes of one client to one server replicate in order.
     const stream = `${this.#name} ${server}`;
     ledger.recordAcknowledged({
       series,
       n,
-      at,
+      at: acknowledgedAt,
       lane: placement.lane,
       score,
       stream,
       replicaNodes: new Set(acceptingNode === null ? [] : [acceptingNode]),
     });
-    this.last = { writes: 'acknowledged', error: null, server, took: Math.round(at - sentAt) };
-    if (!isMain) return;
+    this.last = { writes: 'acknowledged', error: null, server, took: Math.round(acknowledgedAt - sentAt) };
+    if (!tracksDowntime) return;
     // A very slow write counts as a pause too.
-    if (at - sentAt > getPauseThresholdMs(writer.history)) ledger.pauses.recordFailed(sentAt);
-    ledger.pauses.recordAcknowledged(at);
+    if (acknowledgedAt - sentAt > getPauseThresholdMs(writer.history)) ledger.pauses.recordFailed(sentAt);
+    ledger.pauses.recordAcknowledged(acknowledgedAt);
   }
 }

@@ -8,42 +8,47 @@ import { convertKillercodaMarkdown, wrapInFence } from './killercoda-text.ts';
 
 const optionalText = v.optional(v.string());
 /** The schema of one page of a scenario. Each key except `title` holds the name of a file in the scenario's folder. */
-const pageFiles = v.object({
+const pageSchema = v.object({
   title: optionalText,
   text: optionalText,
   verify: optionalText,
   foreground: optionalText,
   background: optionalText,
+  /** The name of `background` on Katacoda, an older platform with the same format. */
   courseData: optionalText,
+  /** The name of `foreground` on Katacoda. */
   code: optionalText,
 });
-/**
- * The schema of a scenario's `index.json`, as in the repository killercoda/scenario-examples. `courseData` and `code`
- * are Katacoda's names for the `background` and `foreground` scripts.
- */
+/** The schema of a scenario's `index.json`, as in the repository killercoda/scenario-examples. */
 const scenarioSchema = v.object({
   title: v.string(),
   description: optionalText,
   details: v.object({
-    intro: v.optional(pageFiles),
-    steps: v.optional(v.array(pageFiles), []),
-    finish: v.optional(pageFiles),
+    intro: v.optional(pageSchema),
+    steps: v.optional(v.array(pageSchema), []),
+    finish: v.optional(pageSchema),
     assets: v.optional(v.unknown()),
   }),
 });
 
-/** The features of Killercoda's pages that walkthroughs lack, each with the note for the author. */
-const unsupportedFeatures: readonly (readonly [RegExp, string])[] = [
-  [/\{\{exec(?:ute)? interrupt/, 'presses Ctrl-C before a command. Here each command has to end by itself.'],
-  [/\{\{TRAFFIC_|\[\[HOST\d*_/, 'uses an address that only Killercoda fills in. Replace or remove it.'],
-  [/\{\{exec(?:ute)? HOST[2-9]/, 'runs a command on another machine. Change its node.'],
+/** The features of Killercoda's pages that walkthroughs lack. */
+const unsupportedFeatures: readonly { readonly pattern: RegExp; readonly note: string }[] = [
+  {
+    pattern: /\{\{exec(?:ute)? interrupt/,
+    note: 'presses Ctrl-C before a command. Here each command has to end by itself.',
+  },
+  {
+    pattern: /\{\{TRAFFIC_|\[\[HOST\d*_/,
+    note: 'uses an address that only Killercoda fills in. Replace or remove it.',
+  },
+  { pattern: /\{\{exec(?:ute)? HOST[2-9]/, note: 'runs a command on another machine. Change its node.' },
 ];
 
 /**
  * Converts a scenario of the tutorial platform Killercoda to the Markdown of a walkthrough. Each page becomes a step:
- * its set-up scripts become commands, and its `verify` script becomes a check. `notes` lists what the author has to do
- * by hand.
+ * its set-up scripts become commands, and its `verify` script becomes a check.
  * @param path the scenario's folder, or its `index.json`
+ * @returns the Markdown, and notes on what the author has to do by hand
  * @throws LabError 'input/invalid' if it is not a scenario, or names a file that is missing or outside its folder
  */
 export async function importKillercoda(
@@ -63,34 +68,40 @@ export async function importKillercoda(
     ...steps,
     ...(finish === undefined ? [] : [{ title: 'Finish', ...finish }]),
   ];
-  const parts: string[] = [];
-  for (const [pageIndex, pageEntry] of pages.entries()) {
-    const stepTitle = (pageEntry.title ?? '').replaceAll(/\s+/g, ' ').trim() || `Step ${pageIndex + 1}`;
-    parts.push(`## ${stepTitle}`);
-    for (const script of [pageEntry.background ?? pageEntry.courseData, pageEntry.foreground ?? pageEntry.code]) {
-      const source = await readWithin(folder, script);
-      const hasMoreThanComments = /^\s*[^#\s]/m.test(source);
-      if (hasMoreThanComments) parts.push('First prepare the node:', wrapInFence('bash node-1', asScript(source)));
+  const markdownBlocks: string[] = [];
+  for (const [pageIndex, page] of pages.entries()) {
+    const stepTitle = (page.title ?? '').replaceAll(/\s+/g, ' ').trim() || `Step ${pageIndex + 1}`;
+    markdownBlocks.push(`## ${stepTitle}`);
+    const setupScriptFiles = [page.background ?? page.courseData, page.foreground ?? page.code];
+    for (const scriptFile of setupScriptFiles) {
+      const scriptText = await readScenarioFile(folder, scriptFile);
+      const hasMoreThanComments = /^\s*[^#\s]/m.test(scriptText);
+      if (hasMoreThanComments)
+        markdownBlocks.push('First prepare the node:', wrapInFence('bash node-1', wrapInOwnShell(scriptText)));
     }
-    const page = await readWithin(folder, pageEntry.text);
-    const body = convertKillercodaMarkdown(page);
-    for (const [pattern, note] of unsupportedFeatures) if (pattern.test(page)) notes.push(`"${stepTitle}" ${note}`);
-    parts.push(body);
-    const verifyScript = await readWithin(folder, pageEntry.verify);
+    const pageText = await readScenarioFile(folder, page.text);
+    const stepText = convertKillercodaMarkdown(pageText);
+    for (const { pattern, note } of unsupportedFeatures)
+      if (pattern.test(pageText)) notes.push(`"${stepTitle}" ${note}`);
+    markdownBlocks.push(stepText);
+    const verifyScript = await readScenarioFile(folder, page.verify);
     if (verifyScript === '') continue;
     const verifyCodeLines = verifyScript.split('\n').filter((line) => !/^\s*(?:#|$)/.test(line));
-    // A condition must be one line without backticks, so any other script is embedded in base64.
+    // A check's command must be one line without backticks, so any other script is embedded in base64.
     const isOneLiner = verifyCodeLines.length === 1 && !verifyScript.includes('`');
     const command = isOneLiner
       ? verifyCodeLines.join('').trim()
       : `bash <(base64 -d <<< ${Buffer.from(verifyScript).toString('base64')})`;
     const check = `- [ ] The step is done \`node-1$ ${command}\``;
-    // A check is only valid after a command that fulfils it, i.e. a fence such as "```bash node-1".
-    const hasCommand = /[`~]{3}[\w-]+ node-1$/m.test(body);
+    // A check is only valid after a command that fulfils it. A command is a code block that names a node.
+    const hasCommand = /[`~]{3}[\w-]+ node-1$/m.test(stepText);
     if (hasCommand)
-      parts.push(...(isOneLiner ? [] : ['This script checks the step:', wrapInFence('text', verifyScript)]), check);
+      markdownBlocks.push(
+        ...(isOneLiner ? [] : ['This script checks the step:', wrapInFence('text', verifyScript)]),
+        check,
+      );
     else {
-      parts.push(`<!--\n${check.replaceAll('-->', '-- >')}\n-->`);
+      markdownBlocks.push(`<!--\n${check.replaceAll('-->', '-- >')}\n-->`);
       notes.push(
         `"${stepTitle}" has no command that fulfils its check, so the check is in a comment. Add a solution, then remove the comment.`,
       );
@@ -103,13 +114,16 @@ export async function importKillercoda(
     recipe,
     ...(description ? { summary: description } : {}),
   };
-  return { text: `---\n${serialiseYaml(frontMatter)}---\n\n${parts.join('\n\n')}\n`, notes };
+  return { text: `---\n${serialiseYaml(frontMatter)}---\n\n${markdownBlocks.join('\n\n')}\n`, notes };
 }
 
 /** Wraps a script so that it runs in its own shell, where `exit` does not close the learner's terminal. */
-const asScript = (source: string) => `bash <<'END_OF_SCRIPT'\n${source}\nEND_OF_SCRIPT`;
+const wrapInOwnShell = (scriptText: string) => `bash <<'END_OF_SCRIPT'\n${scriptText}\nEND_OF_SCRIPT`;
 
-/** Parses and validates the text of a scenario's `index.json`. @throws LabError 'input/invalid' */
+/**
+ * Parses and validates the text of a scenario's `index.json`.
+ * @throws LabError 'input/invalid'
+ */
 function parseScenarioIndex(json: string, indexPath: string): v.InferOutput<typeof scenarioSchema> {
   const fix = 'It needs a `title`, and `details` with `steps` that each name their `text`.';
   try {
@@ -123,14 +137,15 @@ function parseScenarioIndex(json: string, indexPath: string): v.InferOutput<type
 }
 
 /**
- * Reads a file of the scenario. It refuses paths outside the folder, so that a third party's scenario cannot copy the
- * user's other files into the walkthrough.
+ * Reads a file of the scenario, or returns an empty text if no file is named. It refuses paths outside the folder, so
+ * that a third party's scenario cannot copy the user's other files into the walkthrough.
  */
-async function readWithin(folder: string, name: string | undefined): Promise<string> {
+async function readScenarioFile(folder: string, name: string | undefined): Promise<string> {
   if (name === undefined || name === '') return '';
   const path = await realpath(join(folder, name)).catch(() => join(folder, name));
   const relativePath = relative(folder, path);
-  if (relativePath.split(sep)[0] === '..' || isAbsolute(relativePath))
+  const isOutsideFolder = relativePath.split(sep)[0] === '..' || isAbsolute(relativePath);
+  if (isOutsideFolder)
     throw new LabError('input/invalid', `The scenario names "${name}", which is outside its folder.`);
   try {
     return (await readTextFile(path, 'the file')).text.trim();

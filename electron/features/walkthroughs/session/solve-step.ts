@@ -7,55 +7,66 @@ import type { WalkthroughSession } from './session.ts';
 import { groupIntoTasks, type WalkthroughTask } from '../tasks.ts';
 import { listShellVariables } from '../variables.ts';
 
-/** How long to wait for a task's checks if all its commands have already run, before running them again. */
+/**
+ * How long to wait for a task's checks after all its commands have run. If the checks are still open then, the commands
+ * run again.
+ */
 const lateChecksTimeoutMs = 15_000;
 
 /**
- * Solves the current step for the learner. For each task (commands, and the checks that they fulfil), it runs the
- * remaining commands and waits for the checks. If all commands have run but a check stays open, it runs them all again.
- * While a page shows the walkthrough, the commands are typed in terminals.
- * @throws LabError 'command/failed' or 'step/timeout' if a check stays open
+ * Solves the current step for the learner. A step consists of tasks: commands, and the checks that they fulfil. For
+ * each task, this runs the remaining commands and waits for the checks. If all commands have run but a check stays
+ * open, it runs them all again.
+ * @throws LabError 'command/failed' or 'step/timeout' if a task is not completed
  */
 export async function solveStep(session: WalkthroughSession, client: Pick<BackendClient, 'subscribe'>): Promise<void> {
   await session.runOperation('solve', async (reportProgress, signal) => {
     const { commands, shell } = session;
-    /** Runs one command. If a page shows the walkthrough, a command for a node is typed into an idle terminal there. */
-    const run = async (command: CommandBlock) => {
+    /**
+     * Runs one command. If the app shows the walkthrough, a command for a node is typed into an idle terminal of that
+     * node.
+     */
+    const runCommand = async (command: CommandBlock) => {
       commands.assertValuesKnown(command);
       const { node } = command;
       const line = formatCommandProgress(session, command);
-      const inTerminal = node !== null && session.isWatched;
+      const needsTerminal = node !== null && session.isWatched;
       // The terminal's `key` is null until an idle terminal is found.
-      reportProgress(line, /* runId */ undefined, inTerminal ? { node, key: null } : undefined);
-      const terminal = inTerminal ? await commands.waitForTerminal(node, signal) : null;
+      reportProgress(line, /* runId */ undefined, needsTerminal ? { node, key: null } : undefined);
+      const terminal = needsTerminal ? await commands.waitForTerminal(node, signal) : null;
       if (node !== null && terminal !== null) reportProgress(line, undefined, { node, key: terminal.key });
       const result = await commands.run(command, signal, { terminal, onRun: reportProgress });
       reportProgress('Waiting for the checks');
-      // Fail at once if the command did not save its value, because the following commands cannot run without it.
-      if (command.save !== null && !shell.has(command.save)) assertTaskCompleted({ checks: [] }, [{ command, result }]);
+      // A command can save its output in a variable. Fail at once if that variable is not set, because later commands
+      // need it.
+      const { save: outputVariable } = command;
+      const isOutputMissing = outputVariable !== null && !shell.has(outputVariable);
+      if (isOutputMissing) assertTaskCompleted({ checks: [] }, [{ command, result }]);
       return result;
     };
-    const player = { shell, client, signal, run };
+    const player = { shell, client, signal, run: runCommand };
     reportProgress('Looking at the checks');
     await session.waitUntilReady(signal);
     for (const task of groupIntoTasks(session.step.blocks)) {
       const { checks } = task;
       const remainingCommands = listRemainingCommands(task, session);
-      const shownChecks = session.view().checks;
-      if (checks.length > 0 && checks.every(({ id }) => shownChecks[id]?.state === 'done')) continue;
-      // Skip the task if a fresh evaluation finds its checks done, or if it has neither checks nor remaining commands.
+      const haveAllCommandsRun = remainingCommands.length === 0;
+      const checkViews = session.view().checks;
       if (checks.length > 0) {
-        // If all commands have run, wait for the checks to be done. Otherwise only wait for their present state.
-        const openChecks = await (remainingCommands.length === 0
+        const areShownAsDone = checks.every(({ id }) => checkViews[id]?.state === 'done');
+        if (areShownAsDone) continue;
+        // Evaluate the checks afresh. Give them time to become done only if there is no command left to run.
+        const openChecks = await (haveAllCommandsRun
           ? findOpenChecks(checks, 'done', lateChecksTimeoutMs, player)
           : findOpenChecks(checks, 'answered', checkResultTimeoutMs, player));
         if (openChecks.length === 0) continue;
-      } else if (remainingCommands.length === 0) continue;
-      const { failed, faults } = await playTask(
-        { checks, commands: remainingCommands.length > 0 ? remainingCommands : task.commands },
+      } else if (haveAllCommandsRun) continue;
+      const commandsToRun = haveAllCommandsRun ? task.commands : remainingCommands;
+      const { failed: failedCommands, faults: checkViolations } = await playTask(
+        { checks, commands: commandsToRun },
         player,
       );
-      assertTaskCompleted(task, failed, faults);
+      assertTaskCompleted(task, failedCommands, checkViolations);
     }
   });
 }
@@ -68,9 +79,10 @@ function listRemainingCommands(
   task: WalkthroughTask,
   { commands: { states } }: WalkthroughSession,
 ): readonly CommandBlock[] {
-  const failed = task.commands.filter((command) => states.get(command).state === 'failed');
-  const suspectVariables = new Set(failed.flatMap(({ text }) => [...listShellVariables(text)]));
-  return task.commands.filter((command) => !states.isDone(command) || suspectVariables.has(command.save ?? ''));
+  const failedCommands = task.commands.filter((command) => states.get(command).state === 'failed');
+  const suspectVariables = new Set(failedCommands.flatMap(({ text }) => [...listShellVariables(text)]));
+  const hasSuspectOutput = ({ save: outputVariable }: CommandBlock) => suspectVariables.has(outputVariable ?? '');
+  return task.commands.filter((command) => !states.isDone(command) || hasSuspectOutput(command));
 }
 
 /** Formats a command for progress messages, e.g. `node-1: microovn cluster add node-2`. */
@@ -83,13 +95,13 @@ export const formatCommandProgress = ({ shell }: WalkthroughSession, command: Co
  */
 export function assertTaskCompleted(
   { checks }: Pick<WalkthroughTask, 'checks'>,
-  failed: TaskResult['failed'],
-  faults: TaskResult['faults'] = [],
+  failedCommands: TaskResult['failed'],
+  checkViolations: TaskResult['faults'] = [],
 ): void {
-  const openCheck = faults.find(({ kind }) => kind === 'open');
-  const isCompleted = openCheck === undefined && (checks.length > 0 || failed.length === 0);
+  const openCheck = checkViolations.find(({ kind }) => kind === 'open');
+  const isCompleted = openCheck === undefined && (checks.length > 0 || failedCommands.length === 0);
   if (isCompleted) return;
-  const [firstFailure] = failed;
+  const [firstFailure] = failedCommands;
   if (firstFailure === undefined) throw new LabError('step/timeout', describeOpenCheck(openCheck));
   const { line, succeeded, output, why } = firstFailure.result;
   const outcome = succeeded ? 'was meant to fail, but succeeded' : 'failed';

@@ -8,18 +8,20 @@ import { legacyFoundNodes, renamedStepIds } from './course.ts';
 export function migrateProgress(name: string, progress: WalkthroughProgress): WalkthroughProgress {
   const currentIdByOldId = new Map(Object.entries(renamedStepIds[name] ?? {}));
   const toCurrentId = (id: string) => currentIdByOldId.get(id) ?? id;
-  const answers = Object.entries(progress.answers).filter(
-    ([id]) => !currentIdByOldId.has(id.replace(/\.question-\d+$/, '')),
+  const toStepId = (questionId: string) => questionId.replace(/\.question-\d+$/, '');
+  const validAnswers = Object.entries(progress.answers).filter(
+    ([questionId]) => !currentIdByOldId.has(toStepId(questionId)),
   );
-  // `found` has the nodes that variables such as `$leader` stand for. Progress without it is from a release whose
-  // walkthroughs named fixed nodes, so its lab continues with those.
-  const needsLegacyNodes = progress.found === undefined && progress.lab !== null;
-  const found = needsLegacyNodes ? legacyFoundNodes[name] : undefined;
+  const { found: storedNodesByVariable, done: completedStepIds } = progress;
+  // Old releases did not store nodes for variables such as `$leader`, because their walkthroughs named fixed nodes. A
+  // lab from such a release continues with those fixed nodes.
+  const needsLegacyNodes = storedNodesByVariable === undefined && progress.lab !== null;
+  const legacyNodesByVariable = needsLegacyNodes ? legacyFoundNodes[name] : undefined;
   return {
     ...progress,
-    ...(found === undefined ? {} : { found }),
+    ...(legacyNodesByVariable === undefined ? {} : { found: legacyNodesByVariable }),
     step: toCurrentId(progress.step),
-    done: [...new Set(progress.done.map(toCurrentId))],
-    answers: Object.fromEntries(answers),
+    done: [...new Set(completedStepIds.map(toCurrentId))],
+    answers: Object.fromEntries(validAnswers),
   };
 }

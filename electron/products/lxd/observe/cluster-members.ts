@@ -30,7 +30,10 @@ const databaseRoles = [
   ['database-standby', 'stand-by'],
 ] as const;
 
-/** Parses the member list from the `metadata` of the API response. @throws LabError 'source/unreadable' */
+/**
+ * Parses the member list from the `metadata` of the API response.
+ * @throws LabError 'source/unreadable'
+ */
 export function readClusterMembers(metadata: unknown): readonly ClusterMember[] {
   if (!Array.isArray(metadata))
     throw new LabError('source/unreadable', 'The list of members has an unknown format.', {
@@ -56,11 +59,14 @@ export function readClusterMembers(metadata: unknown): readonly ClusterMember[] 
 /** The facts from other sources that complete an entry of the member list. */
 export interface MemberSources {
   readonly observed: Observed;
-  /** The Raft servers according to the most credible node. */
+  /** The servers in the Raft configuration, from the node whose report is trusted most. */
   readonly raft: readonly RaftNode[];
-  /** The rows of the table `nodes`. */
+  /** The rows of LXD's SQL table `nodes`, which has one row for each member. */
   readonly rows: readonly SqlResultRow[];
-  /** The nodes that wait for the upgrade of others. The list reports them as Online, but they serve no requests. */
+  /**
+   * The lab nodes that wait for the upgrade of other members. The member list reports them as Online, but they serve no
+   * requests.
+   */
   readonly waitingNodes: readonly string[];
   /** The nodes that respond and are able to vote. If the list reports one as Offline, that status is out of date. */
   readonly healthyNodes?: readonly string[];
@@ -69,19 +75,20 @@ export interface MemberSources {
 }
 
 /**
- * Builds the view of one member, with LXD's own status and message. `role` is its database role as in
- * `lxd cluster show`, because the member list has no role name for a spare.
+ * Builds the view of one member, with LXD's own status and message. The view's `role` is the member's database role.
+ * The member list names none for a spare.
  */
 export function buildLxdMemberView(member: ClusterMember, sources: MemberSources): MemberView {
   const { observed, raft, rows, waitingNodes, healthyNodes = [], nodeAt } = sources;
   const node = nodeAt(member.address);
-  const server = raft.find(({ address }) => address === member.address);
+  const raftServer = raft.find(({ address }) => address === member.address);
   const row = rows.find((candidateRow) => getCellText(candidateRow, 'name') === member.name);
   const isWaitingForUpgrade = node !== null && waitingNodes.includes(node);
-  const isStatusOutdated = member.status === 'Offline' && healthyNodes.includes(node ?? '');
+  const isStatusOutdated = member.status === 'Offline' && node !== null && healthyNodes.includes(node);
+  const nodeHasOtherName = node !== null && node !== member.name;
   const facts: EntityFact[] = [
     { label: 'Roles', value: member.roles.join(', ') },
-    { label: 'Raft ID', value: server?.id ?? '' },
+    { label: 'Raft ID', value: raftServer?.id ?? '' },
     { label: 'Failure domain', value: member.failureDomain },
     { label: 'Groups', value: member.groups.join(', ') },
     { label: 'Architecture', value: member.architecture },
@@ -89,12 +96,13 @@ export function buildLxdMemberView(member: ClusterMember, sources: MemberSources
     { label: 'API extensions', value: row === undefined ? '' : getCellText(row, 'api_extensions') },
   ];
   return {
+    // When the member list was read, and whether its source responds.
     ...observed,
     name: member.name,
     ...(member.failureDomain === '' ? {} : { failureDomain: member.failureDomain }),
-    ...(node === null || node === member.name ? {} : { node }),
+    ...(nodeHasOtherName ? { node } : {}),
     address: member.address,
-    role: findDatabaseRole(member.roles) ?? server?.role ?? 'spare',
+    role: findDatabaseRole(member.roles) ?? raftServer?.role ?? 'spare',
     status: member.status,
     ...(isStatusOutdated ? { outdated: true as const } : {}),
     message: isWaitingForUpgrade ? 'Waits for the upgrade of the others' : member.message,
@@ -107,5 +115,6 @@ export function buildLxdMemberView(member: ClusterMember, sources: MemberSources
  * there is none.
  */
 function findDatabaseRole(roles: readonly string[]): string | null {
-  return databaseRoles.find(([name]) => roles.includes(name))?.[1] ?? null;
+  const [, displayedRole] = databaseRoles.find(([lxdRole]) => roles.includes(lxdRole)) ?? [];
+  return displayedRole ?? null;
 }

@@ -15,7 +15,7 @@ export interface ImpairmentFacts {
   readonly lab: string;
   /** The product's name, e.g. `LXD`. */
   readonly product: string;
-  /** The seconds without a heartbeat after which the product reports a member as Offline. */
+  /** How long without a heartbeat until the product reports a member as Offline. */
   readonly offlineThreshold: number;
   /** The database as its servers report it. */
   readonly database: DatabaseView;
@@ -48,59 +48,77 @@ const newLeaderGraceMs = 2000;
 const newMemberGraceMs = 2000;
 
 /**
- * Finds the members of an LXD or Incus cluster that are impaired, e.g. unable to vote, and returns the reason for each
- * by node. For each member, it looks for:
- * 1. a root cause in its files and logs, such as a full disk;
- * 2. a rolling upgrade that blocks it;
- * 3. a symptom, such as a missing heartbeat.
- *
- * A node is skipped if it is cut, has no replica (kind `none`), or belongs to another cluster (`foreign`). An
- * unresponsive node is only included if a root cause is known. A fault's `effect` says whether the member loses its
- * vote; see {@link applyMemberFaults}.
+ * Finds the members of an LXD or Incus cluster that have a fault, and returns each fault by node name. A `MemberFault`
+ * is an `Impairment` together with its effect on the member's vote, if that is known. {@link applyMemberFaults} acts on
+ * the effect.
  */
 export function findMemberImpairments(facts: ImpairmentFacts): ReadonlyMap<string, MemberFault> {
   const { database, members, nodeAt } = facts;
   const { leader } = getQuorum(database);
   const findMember = (node: string | null) => members?.find(({ address }) => nodeAt(address) === node);
-  // If the list reports the leader itself as Offline, the leader has not recorded any heartbeats yet, so the statuses
-  // predate its election and are ignored.
+  // If the list reports the leader itself as Offline, the leader has not recorded any heartbeats yet. All statuses then
+  // predate its election.
   const isListCurrent = findMember(leader)?.status !== 'Offline';
-  const faultEntries = database.replicas.flatMap((replica) => {
-    if (replica.cut === true || replica.kind === 'none' || replica.foreign === true) return [];
-    const member = findMember(replica.node);
-    const evidence = facts.evidence.members.find(({ node }) => node === replica.node);
-    const rootCause =
-      detectLostData(facts, replica, member) ??
-      (evidence === undefined ? null : diagnoseMember({ ...facts, leader }, evidence));
-    // During a rolling upgrade, a daemon that fails to start because of its version is reported as part of the upgrade.
-    const isStartBlockedByUpgrade =
-      rootCause?.cause === 'blocked' && rootCause.effect === 'now' && facts.upgrade !== null;
-    if (rootCause !== null && !isStartBlockedByUpgrade) return [[replica.node, rootCause] as const];
-    if (!replica.answers && !isStartBlockedByUpgrade) return [];
-    const statusImpairment =
-      isListCurrent && member !== undefined ? detectBadStatus(facts, replica.node, member, leader) : null;
-    const linkImpairment =
-      detectUnreachableVoter(facts, replica, leader) ?? detectLeaderlessVoter(facts, replica, leader);
-    const symptom = statusImpairment ?? linkImpairment;
-    // A daemon with an older version stops when it finds a newer one, so its symptoms are attributed to the upgrade,
-    // not to the network.
-    const isOutdatedWithSymptom =
-      (symptom !== null || isStartBlockedByUpgrade) && facts.upgrade?.outdatedNodes.includes(replica.node) === true;
-    const impairment = detectUpgradeWait(facts, replica.node, isOutdatedWithSymptom) ?? symptom;
-    if (impairment === null) return [];
-    // A member that is only blocked by an upgrade, and still follows the leader, keeps its vote. If the member is
-    // outdated, it also serves clients (effect `none`). If it is upgraded, it refuses clients (effect `clients`).
-    const followsLeader =
-      linkImpairment === null && leader !== null && (replica.node === leader || replica.leader === leader);
-    const isOnlyBlockedByUpgrade =
-      followsLeader &&
-      !isStartBlockedByUpgrade &&
-      impairment.waitsFor !== undefined &&
-      statusImpairment?.cause !== 'offline';
-    if (!isOnlyBlockedByUpgrade) return [[replica.node, impairment] as const];
-    return [[replica.node, { ...impairment, effect: isOutdatedWithSymptom ? 'none' : 'clients' }] as const];
-  });
-  return new Map<string, MemberFault>(faultEntries);
+  const faults = new Map<string, MemberFault>();
+  for (const replica of database.replicas) {
+    const hasNoReplica = replica.kind === 'none';
+    const isInOtherCluster = replica.foreign === true;
+    if (replica.cut === true || hasNoReplica || isInOtherCluster) continue;
+    const fault = detectMemberFault(facts, { replica, member: findMember(replica.node), leader, isListCurrent });
+    if (fault !== null) faults.set(replica.node, fault);
+  }
+  return faults;
+}
+
+/** What is known about the member that {@link detectMemberFault} examines. */
+interface ExaminedMember {
+  readonly replica: Replica;
+  /** Its entry in the member list, if it has one. */
+  readonly member: ClusterMember | undefined;
+  readonly leader: string | null;
+  /** Whether the statuses in the member list can be trusted. */
+  readonly isListCurrent: boolean;
+}
+
+/**
+ * Returns the first of these that applies to a member, or null:
+ * 1. a root cause in its files and logs, such as a full disk;
+ * 2. a rolling upgrade that blocks it;
+ * 3. a symptom, such as a missing heartbeat.
+ */
+function detectMemberFault(
+  facts: ImpairmentFacts,
+  { replica, member, leader, isListCurrent }: ExaminedMember,
+): MemberFault | null {
+  const evidence = facts.evidence.members.find(({ node }) => node === replica.node);
+  const rootCause =
+    detectLostData(facts, replica, member) ??
+    (evidence === undefined ? null : diagnoseMember({ ...facts, leader }, evidence));
+  // During a rolling upgrade, a daemon that fails to start because of its version is reported as part of the upgrade.
+  const isStartBlockedByUpgrade =
+    rootCause?.cause === 'blocked' && rootCause.effect === 'now' && facts.upgrade !== null;
+  if (rootCause !== null && !isStartBlockedByUpgrade) return rootCause;
+  // An unresponsive member only has a fault if its root cause is known.
+  if (!replica.answers && !isStartBlockedByUpgrade) return null;
+  const statusImpairment =
+    isListCurrent && member !== undefined ? detectBadStatus(facts, replica.node, member, leader) : null;
+  const linkImpairment =
+    detectUnreachableVoter(facts, replica, leader) ?? detectLeaderlessVoter(facts, replica, leader);
+  const symptom = statusImpairment ?? linkImpairment;
+  // A daemon with an older version stops when it finds a newer one, so its symptoms are attributed to the upgrade, not
+  // to the network.
+  const isOutdated = facts.upgrade?.outdatedNodes.includes(replica.node) === true;
+  const isOutdatedWithSymptom = isOutdated && (symptom !== null || isStartBlockedByUpgrade);
+  const impairment = detectUpgradeWait(facts, replica.node, isOutdatedWithSymptom) ?? symptom;
+  if (impairment === null) return null;
+  const waitsForUpgrade = impairment.waitsFor !== undefined;
+  const followsLeader =
+    linkImpairment === null && leader !== null && (replica.node === leader || replica.leader === leader);
+  const isOffline = statusImpairment?.cause === 'offline';
+  const votesWhileWaiting = waitsForUpgrade && followsLeader && !isOffline && !isStartBlockedByUpgrade;
+  if (!votesWhileWaiting) return impairment;
+  // An outdated member still serves clients while it waits. An upgraded member refuses them.
+  return { ...impairment, effect: isOutdatedWithSymptom ? 'none' : 'clients' };
 }
 
 /**
@@ -113,11 +131,11 @@ function detectLostData(
   member?: ClusterMember,
 ): MemberFault | null {
   const { lab, product, members, unclustered, hasPersisted } = facts;
-  // A leftover is a Raft server that is no member any more, so it is not expected in the member list.
+  // A leftover is a Raft server that is no longer a member, so it is not expected in the member list.
   const isNotListedYet = members !== null && member === undefined && role !== 'leftover';
   const isJoining = kind === 'joining' || isNotListedYet;
-  if (isJoining || !unclustered.includes(node) || !hasPersisted(`${node} knows no cluster`, newMemberGraceMs))
-    return null;
+  if (isJoining || !unclustered.includes(node)) return null;
+  if (!hasPersisted(`${node} knows no cluster`, newMemberGraceMs)) return null;
   return {
     cause: 'damaged',
     effect: 'now',
@@ -128,17 +146,19 @@ function detectLostData(
 
 /**
  * Returns the impairment of a member during a rolling upgrade, or null if the upgrade does not affect it. An upgraded
- * member is affected because it waits for the others and serves no requests.
- * @param isBehind whether the member still has the older version and shows a symptom of that, such as the status
- *   Blocked
+ * member is affected too, because it waits for the others and serves no requests.
  */
-function detectUpgradeWait({ lab, upgrade }: ImpairmentFacts, node: string, isBehind: boolean): Impairment | null {
-  if (upgrade === null || !(isBehind || upgrade.waitingNodes.includes(node))) return null;
+function detectUpgradeWait(
+  { lab, upgrade }: ImpairmentFacts,
+  node: string,
+  isOutdatedWithSymptom: boolean,
+): Impairment | null {
+  if (upgrade === null || !(isOutdatedWithSymptom || upgrade.waitingNodes.includes(node))) return null;
   const [nextToUpgrade] = upgrade.outdatedNodes;
   return {
     cause: 'blocked',
     message: upgrade.sentence,
-    ...advise(lab, '', actionRemedy('upgrade', nextToUpgrade)),
+    ...advise(lab, /* introduction */ '', actionRemedy('upgrade', nextToUpgrade)),
     waitsFor: `the upgrade of ${formatList(upgrade.outdatedNodes)}`,
   };
 }
@@ -155,7 +175,7 @@ function detectBadStatus(
     return {
       cause: 'blocked',
       message: `${product} calls ${node} Blocked: ${message.toLowerCase()}`,
-      ...advise(lab, '', actionRemedy('upgrade', node)),
+      ...advise(lab, /* introduction */ '', actionRemedy('upgrade', node)),
     };
   if (status !== 'Offline') return null;
   const secondsSinceHeartbeat = parseSecondsSinceHeartbeat(message) ?? Infinity;
@@ -173,14 +193,8 @@ function detectUnreachableVoter(
   { node, address, votes }: Replica,
   leader: string | null,
 ): Impairment | null {
-  if (
-    leader === null ||
-    leader === node ||
-    votes !== true ||
-    address === null ||
-    !facts.unreachableAddresses.has(address)
-  )
-    return null;
+  if (leader === null || leader === node) return null;
+  if (votes !== true || address === null || !facts.unreachableAddresses.has(address)) return null;
   const quote = findErrorAboutMember(facts.evidence, node, leader);
   return {
     cause: 'unreachable',
@@ -226,18 +240,17 @@ export function parseSecondsSinceHeartbeat(message: string): number | null {
  * - `none`: the vote counts, and the replica is not marked.
  * - `later`, or `effect` is missing: the voter is only suspected.
  *
- * A working API proves that there is a majority, so as many suspected voters keep their votes as that majority needs. A
- * leader whose fault only takes effect `later` keeps its vote too. If the faults with the effect `now` already leave
- * the quorum lost or unknown, no suspected voter keeps its vote.
- * @param isAnyMemberServing whether the product's API responds on some node
+ * A member that serves requests proves that there is a majority, so as many suspected voters keep their votes as that
+ * majority needs. A leader whose fault only takes effect `later` keeps its vote too. If the faults with the effect
+ * `now` already leave the quorum lost or unknown, no suspected voter keeps its vote.
  */
 export function applyMemberFaults(
   database: DatabaseView,
   faults: ReadonlyMap<string, MemberFault>,
   isAnyMemberServing: boolean,
 ): DatabaseView {
-  // Returns a copy of the view in which the faults that `shouldImpair` selects are marked. While a member serves
-  // requests, the effects `none` and `clients` are handled first, without calling `shouldImpair`.
+  // Returns the view with the faults that `shouldImpair` selects marked. While a member serves requests, faults with
+  // the effect `none` or `clients` are never selected.
   const withImpairments = (
     shouldImpair: (node: string, cause: Impairment['cause'], effect: MemberFault['effect']) => boolean,
   ): DatabaseView => ({
@@ -252,15 +265,22 @@ export function applyMemberFaults(
     }),
   });
   const withCertainFaults = withImpairments((_node, _cause, effect) => effect === 'now');
-  const { answering, needed, voting, leader, state } = getQuorum(withCertainFaults);
-  if (!isAnyMemberServing || (state !== 'quorum' && state !== 'no-leader')) return withImpairments(() => true);
-  const suspectedVoters = voting.filter((node) => faults.has(node) && !keepsVote(faults.get(node)));
+  const {
+    answering: workingVoterCount,
+    needed: quorumSize,
+    voting: workingVoters,
+    leader,
+    state,
+  } = getQuorum(withCertainFaults);
+  const hasMajority = state === 'quorum' || state === 'no-leader';
+  if (!isAnyMemberServing || !hasMajority) return withImpairments(() => true);
+  const suspectedVoters = workingVoters.filter((node) => faults.has(node) && !isHarmlessToVote(faults.get(node)));
   const suspectsWithLeaderLast = [
     ...suspectedVoters.filter((node) => node !== leader),
     ...suspectedVoters.filter((node) => node === leader),
   ];
   // Suspected voters lose their votes in this order, but only as many as the majority can spare. The rest keep theirs.
-  const spareVoteCount = answering - needed;
+  const spareVoteCount = workingVoterCount - quorumSize;
   const votersNeededForMajority = new Set(suspectsWithLeaderLast.slice(spareVoteCount));
   return withImpairments((node, cause, effect) => {
     // Without a leader, a suspected voter can only keep its vote if its fault is that it cannot write to disk. Such a
@@ -271,4 +291,4 @@ export function applyMemberFaults(
   });
 }
 
-const keepsVote = (fault?: MemberFault): boolean => fault?.effect === 'clients' || fault?.effect === 'none';
+const isHarmlessToVote = (fault?: MemberFault): boolean => fault?.effect === 'clients' || fault?.effect === 'none';

@@ -1,23 +1,24 @@
 import { readMapColumn, type OvsdbRow } from '../../../../shared/ovsdb/rows.ts';
 
 /**
- * A key in `external_ids` of NB_Global, set by the transaction that loads a user's file into the Northbound. The user's
- * network can use names of the demo, such as `ls0`, and without this marker would look like an interrupted deploy.
+ * A key in `external_ids` of NB_Global, set by the transaction that loads a user's file into the Northbound. The loaded
+ * network may share some names, such as `ls0`, with the demo network that Quorate deploys. Without the marker, it would
+ * then look like a half-deployed demo network.
  */
 const markerKey = 'quorate-loaded';
 
 /** Whether this row of NB_Global shows that the Northbound was loaded from a user's file. */
-export const hasLoadedMarker = (global: OvsdbRow | undefined): boolean =>
-  readMapColumn(global?.['external_ids']).has(markerKey);
+export const hasLoadedMarker = (globalRow: OvsdbRow | undefined): boolean =>
+  readMapColumn(globalRow?.['external_ids']).has(markerKey);
 
 /** Returns the row of NB_Global without the marker. */
-export const removeLoadedMarker = (global: OvsdbRow): OvsdbRow => withIds(global, []);
+export const removeLoadedMarker = (globalRow: OvsdbRow): OvsdbRow => replaceMarker(globalRow, []);
 
 /** Returns the row of NB_Global with the marker. */
-export const addLoadedMarker = (global: OvsdbRow): OvsdbRow => withIds(global, [[markerKey, 'true']]);
+export const addLoadedMarker = (globalRow: OvsdbRow): OvsdbRow => replaceMarker(globalRow, [[markerKey, 'true']]);
 
-/** Returns the row with the marker removed from its `external_ids`, and the entries `added` appended. */
-function withIds(global: OvsdbRow, added: readonly (readonly [string, string])[]): OvsdbRow {
-  const others = [...readMapColumn(global['external_ids'])].filter(([one]) => one !== markerKey);
-  return { ...global, external_ids: ['map', [...others, ...added]] };
+/** Returns the row with `markerEntries` in place of any marker in its `external_ids`. */
+function replaceMarker(globalRow: OvsdbRow, markerEntries: readonly (readonly [string, string])[]): OvsdbRow {
+  const otherEntries = [...readMapColumn(globalRow['external_ids'])].filter(([key]) => key !== markerKey);
+  return { ...globalRow, external_ids: ['map', [...otherEntries, ...markerEntries]] };
 }

@@ -2,7 +2,7 @@ import type { ClientScripts } from '../../../core/recipes/troubles/trouble.ts';
 import { clientTimeoutExpression } from '../../../core/recipes/troubles/common.ts';
 
 /** The row of one test write, which is named after its series (`$drill`) and its number (`$n`). */
-const row = 'Address_Set name="q.$drill.$n"';
+const testRow = 'Address_Set name="q.$drill.$n"';
 
 /** The arguments of `ovn-nbctl`, and a filter, that print one line `SERIES NUMBER` for each test write. */
 const listWritesArgs = "--bare --columns=name list Address_Set | sed -n 's/^q[.]\\(.*\\)[.]\\([0-9]*\\)$/\\1 \\2/p'";
@@ -12,23 +12,21 @@ const listWritesArgs = "--bare --columns=name list Address_Set | sed -n 's/^q[.]
  * a northd whose commits fail.
  */
 const buildWriteScript = (timeoutSeconds: number) =>
-  `ovn-nbctl --timeout=${clientTimeoutExpression(timeoutSeconds)} --wait=sb create ${row} && [ -n "$(ovn-sbctl --timeout=${clientTimeoutExpression(timeoutSeconds)} find ${row})" ]`;
+  `ovn-nbctl --timeout=${clientTimeoutExpression(timeoutSeconds)} --wait=sb create ${testRow} && [ -n "$(ovn-sbctl --timeout=${clientTimeoutExpression(timeoutSeconds)} find ${testRow})" ]`;
 
 /**
- * The scripts with which troubles test a lab as a client would: `ovn-nbctl` as it is set up on a chassis.
- * - `write` makes one test write, and `list` prints all of them.
- * - `has` checks that the node's own server has a write.
- * - `works` waits until all chassis are up to date, and pings the other nodes' workloads from this node's workload. The
- *   node with the address x.x.x.(10 + N) has the workload `vmN` with the address 10.0.0.N.
+ * The scripts with which troubles test a lab as a client would, using `ovn-nbctl` as it is set up on a chassis.
  * @param runFolder the folder with the sockets
- * @param failover how many seconds a failover may take
  */
-export const chassisClient = (runFolder: string, failover: number): ClientScripts => ({
+export const chassisClient = (runFolder: string, failoverSeconds: number): ClientScripts => ({
   database: 'nb',
-  failover,
+  failover: failoverSeconds,
   write: buildWriteScript(4),
-  has: `[ -n "$(ovn-nbctl --db=unix:${runFolder}/ovnnb_db.sock --no-leader-only --timeout=4 find ${row})" ]`,
+  // Checks that the node's own server has the test write.
+  has: `[ -n "$(ovn-nbctl --db=unix:${runFolder}/ovnnb_db.sock --no-leader-only --timeout=4 find ${testRow})" ]`,
   list: `ovn-nbctl --timeout=${clientTimeoutExpression(4)} ${listWritesArgs}`,
+  // Waits until all chassis are up to date, then pings the other nodes' workloads from this node's workload. The node
+  // with the address x.x.x.(10 + N) has the workload `vmN` with the address 10.0.0.N.
   works: `ovn-nbctl --timeout=6 --wait=hv sync
 for other in $addresses; do [ "$other" = "$address" ] || ping -c 1 -W 2 -I "vm\${node#node-}" "10.0.0.$((\${other##*.} - 10))"; done`,
 });
@@ -39,7 +37,7 @@ for other in $addresses; do [ "$other" = "$address" ] || ping -c 1 -W 2 -I "vm\$
  */
 export function activeBackupClient(runFolder: string): ClientScripts {
   // Only the active server gets as far as the `abort` of this test transaction. A backup refuses the insert.
-  const onActive = (script: string) => `for server in $address \${addresses/$address/}; do
+  const runOnActiveServer = (script: string) => `for server in $address \${addresses/$address/}; do
   export OVN_NB_DB=tcp:$server:6641 OVN_SB_DB=tcp:$server:6642
   ovsdb-client --timeout=1 transact "$OVN_NB_DB" '["OVN_Northbound",{"op":"insert","table":"DNS","row":{}},{"op":"abort"}]' | grep -q aborted || continue
   ${script}
@@ -47,12 +45,12 @@ export function activeBackupClient(runFolder: string): ClientScripts {
 done
 echo 'No server is active.' >&2 && exit 1`;
   // Only these two fields are shared, so the failover time of 0 is never used.
-  const { database, has } = chassisClient(runFolder, 0);
+  const { database, has: checkLocalReplica } = chassisClient(runFolder, 0);
   return {
     database,
     failover: 15,
-    write: onActive(buildWriteScript(3)),
-    has,
-    list: onActive(`ovn-nbctl --timeout=4 ${listWritesArgs}`),
+    write: runOnActiveServer(buildWriteScript(3)),
+    has: checkLocalReplica,
+    list: runOnActiveServer(`ovn-nbctl --timeout=4 ${listWritesArgs}`),
   };
 }

@@ -17,36 +17,34 @@ export interface TranscriptPassage {
  * host name after `@`, and group 2 is a node's name without a user. A `#` alone is not matched, because it can also
  * begin a comment.
  */
-const prompt =
+const promptPattern =
   /^\s*(?:(?:\(\S+\) )?(?:\[?[\w.-]+@([\w.-]+)(?::[^\s$#]*| [^\s\]]*\])? ?[$#%]|(node-?\d+)(?::[^\s$#]*)? ?[$#>]|~[\w/.-]* ?[$#])|[$%❯]|➜ +\S+(?: git:\(\S+\)(?: ✗)?)?)(?:[ \u00a0]+|$)/;
 
 /** Matches programs with which the commands of tutorials begin, and sentences hardly ever do. */
-const commonPrograms =
+const commonProgramPattern =
   /^(?:sudo|apt(?:-get)?|dnf|yum|snap|systemctl|journalctl|sv|ip|ss|ping|curl|wget|ssh|cat|ls|cd|rm|cp|mv|mkdir|touch|chmod|chown|echo|grep|sed|awk|tail|ps|pkill|sleep|true|false|git|docker|kubectl|quorate|\.?\/\w\S*)(?:\s|$)/;
 
 /** Whether a text begins with a prompt or a well-known program. */
 export function looksLikeCommand(text: string, { recipe, recipes }: Pick<ParseContext, 'recipe' | 'recipes'>): boolean {
   const [line = ''] = text.trimStart().split('\n', 1);
-  const [first = ''] = line.split(/\s/, 1);
+  const [firstWord = ''] = line.split(/\s/, 1);
   const isProductProgram =
-    recipe?.console.some((command) => command.split(' ')[0] === first) === true ||
-    // A recipe's `programPattern` matches the names of its product's programs. All built-in recipes (those without a
-    // `version`) count. Of the user's own recipes, only the walkthrough's recipe counts, so that adding a recipe does
-    // not change how other walkthroughs are parsed.
-    [...recipes.values()].some(
-      ({ version, info, programPattern: known }) =>
-        (version === undefined || info.kind === recipe?.kind) && known?.test(first) === true,
-    );
-  return (
-    (prompt.test(line) && line.replace(prompt, '') !== '') ||
-    isProductProgram ||
-    (commonPrograms.test(line) && !/^\//.test(line))
-  );
+    recipe?.console.some((command) => command.split(' ')[0] === firstWord) === true ||
+    // A recipe's `programPattern` matches the names of its product's programs. Of the user's own recipes, only this
+    // walkthrough's recipe counts, so that adding a recipe does not change how other walkthroughs are parsed.
+    [...recipes.values()].some(({ version, info, programPattern }) => {
+      const isBuiltIn = version === undefined;
+      return (isBuiltIn || info.kind === recipe?.kind) && programPattern?.test(firstWord) === true;
+    });
+  const hasTextAfterPrompt = promptPattern.test(line) && line.replace(promptPattern, '') !== '';
+  // An absolute path does not count, because it may just name a file.
+  const isCommonProgram = commonProgramPattern.test(line) && !/^\//.test(line);
+  return hasTextAfterPrompt || isProductProgram || isCommonProgram;
 }
 
 /** Whether the first line that is not a comment has a prompt. */
 export const hasPrompt = (text: string): boolean =>
-  prompt.test(text.split('\n').find((line) => !/^\s*(?:#|$)/.test(line)) ?? '');
+  promptPattern.test(text.split('\n').find((line) => !/^\s*(?:#|$)/.test(line)) ?? '');
 
 /**
  * Splits a code block into commands without their prompts, and the output between them. A block without prompts is one
@@ -65,7 +63,7 @@ export function splitTranscript(
   const getTextAfterHash = (line: string) => /^\s*# +(\S.*)$/.exec(line)?.[1];
   const nonEmptyLines = lines.filter((line) => line.trim() !== '');
   const hasOnlyHashes = nonEmptyLines.every((line) => getTextAfterHash(line) !== undefined);
-  // Such a line counts as a command if it names a known program, or is in lower case in a transcript of only `#` lines.
+  // A `#` line counts as a command if it names a known program, or is in lower case in a transcript of only `#` lines.
   const isRootCommand = (line: string) => {
     const afterPrompt = getTextAfterHash(line);
     return (
@@ -73,22 +71,25 @@ export function splitTranscript(
       (looksLikeCommand(afterPrompt, context) || (isTranscript && hasOnlyHashes && /^[a-z]/.test(afterPrompt)))
     );
   };
+  const mayBeRootCommand = (line: string) => isTranscript && /^# [a-z]/.test(line);
   const commentWarning: ProblemText = [
     'This line is a comment, so it does not run.',
     'If `#` is the prompt of root, write `$`.',
   ];
-  const usesRootPrompts = (isTranscript || hasOnlyHashes) && nonEmptyLines.some(isRootCommand) && /^\s*#/.test(text);
-  if (!hasPrompt(text) && !usesRootPrompts) {
+  const startsWithHash = /^\s*#/.test(text);
+  const looksLikeRootSession = (isTranscript || hasOnlyHashes) && nonEmptyLines.some(isRootCommand) && startsWithHash;
+  if (!hasPrompt(text) && !looksLikeRootSession) {
     // The whole block is one command. Warn of comments in it that look like commands.
-    const bare = scanShell(text).maskedText.split('\n');
-    for (const [index, line] of lines.entries())
-      if (bare[index]?.trim() === '' && (isRootCommand(line) || (isTranscript && /^# [a-z]/.test(line))))
-        warn(index, commentWarning);
+    const linesWithoutComments = scanShell(text).maskedText.split('\n');
+    for (const [index, line] of lines.entries()) {
+      const isBlankOrComment = linesWithoutComments[index]?.trim() === '';
+      if (isBlankOrComment && (isRootCommand(line) || mayBeRootCommand(line))) warn(index, commentWarning);
+    }
     return [{ is: 'command', text, line: 0 }];
   }
   // `#` only counts as root's prompt if the block has no other prompts. Otherwise such a line may be a comment in a
   // printed file, which must not run.
-  const isHashPrompt = !lines.some((line) => prompt.test(line));
+  const treatsHashAsPrompt = !lines.some((line) => promptPattern.test(line));
   const passages: TranscriptPassage[] = [];
   // Merges a passage into the previous one if both are of the same kind and host.
   const append = (passage: TranscriptPassage) => {
@@ -98,16 +99,17 @@ export function splitTranscript(
   };
   for (let index = 0; index < lines.length; index += 1) {
     const line = lines[index] ?? '';
-    const promptMatch = prompt.exec(line);
+    const promptMatch = promptPattern.exec(line);
     let textAfterPrompt: string | undefined;
     if (promptMatch !== null) textAfterPrompt = line.slice(promptMatch[0].length);
-    else if (isHashPrompt && isRootCommand(line)) textAfterPrompt = getTextAfterHash(line);
+    else if (treatsHashAsPrompt && isRootCommand(line)) textAfterPrompt = getTextAfterHash(line);
     if (textAfterPrompt === undefined) {
       // A line without a prompt is output. Warn if it looks like a command, e.g. `# ls`, or `ls -l` right after a
       // command.
       const followsCommand = passages.at(-1)?.is === 'command';
-      if (isRootCommand(line) || (isHashPrompt && isTranscript && /^# [a-z]/.test(line))) warn(index, commentWarning);
-      else if (looksLikeCommand(line, context) && /^\S+ [a-z-]/.test(line) && followsCommand)
+      const hasLowerCaseArgument = /^\S+ [a-z-]/.test(line);
+      if (isRootCommand(line) || (treatsHashAsPrompt && mayBeRootCommand(line))) warn(index, commentWarning);
+      else if (looksLikeCommand(line, context) && hasLowerCaseArgument && followsCommand)
         warn(index, ['This line has no prompt, so it is shown as output.', 'If it is a command, begin it with `$ `.']);
       if (line.trim() !== '' || passages.at(-1)?.is === 'output') append({ is: 'output', text: line, line: index });
     } else if (textAfterPrompt.trim() !== '') {
@@ -128,13 +130,15 @@ const maxCommandLines = 400;
  */
 function withContinuationLines(first: string, followingLines: readonly string[]): readonly string[] {
   const command = [first];
-  let { open, missingSyntax } = scanShell(first);
+  let { open: missingDelimiter, missingSyntax } = scanShell(first);
   for (const line of followingLines) {
-    // `missingSyntax` is null once the command is complete, and `open` is its unclosed quote or here-document, if any.
-    if (missingSyntax === null || (open === null && prompt.test(line))) break;
+    const isComplete = missingSyntax === null;
+    const isInQuoteOrHereDocument = missingDelimiter !== null;
+    if (isComplete || (!isInQuoteOrHereDocument && promptPattern.test(line))) break;
     command.push(line.replace(/^>(?: |$)/, ''));
     // Within a quote or here-document, only a line with the closing delimiter can complete the command.
-    if (open === null || line.includes(open)) ({ open, missingSyntax } = scanShell(command.join('\n')));
+    if (missingDelimiter === null || line.includes(missingDelimiter))
+      ({ open: missingDelimiter, missingSyntax } = scanShell(command.join('\n')));
   }
   return command;
 }

@@ -1,4 +1,5 @@
 import { LabError } from '../../../../../shared/errors.ts';
+import type { LabView } from '../../../../../shared/model/lab.ts';
 import { nodeAction, type RecipeAction } from '../../../../core/recipes/recipe.ts';
 import { commandsStep, on } from '../../../../core/recipes/commands.ts';
 import { ovndbClone, pcs, ovndbResource } from '../commands.ts';
@@ -34,29 +35,33 @@ export const pacemakerFailureActions: readonly RecipeAction[] = [
     },
     plan: (actionRequest) => {
       const node = requireClusterMember(actionRequest);
-      const executingNode = chooseControlNode(actionRequest);
+      const controlNode = chooseControlNode(actionRequest);
       const database = actionRequest.settings['database'] === 'sb' ? 'sb' : 'nb';
       const { monitor } = getPacemakerSettings(actionRequest.request);
       const members = (actionRequest.view?.members ?? [])
         .filter(({ status }) => status === 'online')
         .map(({ name }) => name);
       const longestMonitorSeconds = Math.max(monitor.promoted, monitor.unpromoted);
+      // Pacemaker looks healthy until its next monitor operation, so first wait for it to list the failure.
+      const unmet = (view: LabView) => {
+        const isFailureListed = view.warnings.some(
+          (warning) => warning.code === 'resource/failed' && warning.node === node,
+        );
+        if (isFailureListed) return describeMissingPacemakerHealth(view, members);
+        return describeUnresponsivePacemaker(view) ?? `Pacemaker lists no failure on ${node} yet`;
+      };
+      const describeResult = (view: LabView) =>
+        `${listPromotedNodes(view).join()} is promoted; the failure is in the warnings until it is cleaned up`;
       return [
         commandsStep('kill', `Kill the ${database.toUpperCase()} server of ${node}`, [
           [on(node, 'pkill', '-KILL', '-F', `/var/run/ovn/ovn${database}_db.pid`)],
         ]),
         {
           ...waitForEffectStep(
-            executingNode,
+            controlNode,
             `Wait until Pacemaker has noticed and repaired it (it checks at least every ${longestMonitorSeconds} s)`,
-            // The step waits for the failure to be listed first, because Pacemaker sees no problem until its next
-            // monitor operation.
-            (latestView) =>
-              latestView.warnings.some((one) => one.code === 'resource/failed' && one.node === node)
-                ? describeMissingPacemakerHealth(latestView, members)
-                : (describeUnresponsivePacemaker(latestView) ?? `Pacemaker lists no failure on ${node} yet`),
-            (latestView) =>
-              `${listPromotedNodes(latestView).join()} is promoted; the failure is in the warnings until it is cleaned up`,
+            unmet,
+            describeResult,
           ),
           timeout: 90_000 + longestMonitorSeconds * 1000,
         },
@@ -74,24 +79,24 @@ export const pacemakerFailureActions: readonly RecipeAction[] = [
       loses: 'Writes are refused while the databases restart.',
     },
     plan: (actionRequest) => {
-      const executingNode = chooseControlNode(actionRequest);
+      const controlNode = chooseControlNode(actionRequest);
+      const isRoleMismatch = ({ code }: { readonly code: string }) => code === 'resource/role-differs';
+      const unmet = (view: LabView) => (view.warnings.some(isRoleMismatch) ? null : 'there is no difference yet');
+      const describeResult = (view: LabView) => view.warnings.find(isRoleMismatch)?.message ?? '';
       return [
         commandsStep('notify', 'Move notify from the clone to the resource', [
           [
-            pcs(executingNode, `resource meta ${ovndbClone} notify=`),
-            pcs(executingNode, `resource meta ${ovndbResource} notify=true`),
+            pcs(controlNode, `resource meta ${ovndbClone} notify=`),
+            pcs(controlNode, `resource meta ${ovndbResource} notify=true`),
           ],
         ]),
-        restartDatabasesStep(executingNode),
-        commandsStep('status', 'Show the status that an operator sees', [[on(executingNode, 'crm_mon', '-1')]]),
+        restartDatabasesStep(controlNode),
+        commandsStep('status', 'Show the status that an operator sees', [[on(controlNode, 'crm_mon', '-1')]]),
         waitForEffectStep(
-          executingNode,
+          controlNode,
           'Wait until the databases differ from what Pacemaker says',
-          (latestView) => {
-            const differenceCount = latestView.warnings.filter(({ code }) => code === 'resource/role-differs').length;
-            return differenceCount > 0 ? null : 'there is no difference yet';
-          },
-          (latestView) => latestView.warnings.find(({ code }) => code === 'resource/role-differs')?.message ?? '',
+          unmet,
+          describeResult,
         ),
       ];
     },
@@ -107,36 +112,33 @@ export const pacemakerFailureActions: readonly RecipeAction[] = [
       loses: 'Writes are refused while the databases restart.',
     },
     plan: (actionRequest) => {
-      const executingNode = chooseControlNode(actionRequest);
+      const controlNode = chooseControlNode(actionRequest);
       const members = (actionRequest.view?.members ?? []).map(({ name }) => name);
       if (members.length === 0) throw new LabError('source/silent', 'The members of the cluster are unknown.');
+      const unmet = (view: LabView) => describeMissingPacemakerHealth(view, members);
+      const describeResult = (view: LabView) => `${listPromotedNodes(view).join()} is promoted`;
       return [
         commandsStep('notify', 'Move notify from the resource to the clone', [
           [
-            pcs(executingNode, `resource meta ${ovndbResource} notify=`),
-            pcs(executingNode, `resource meta ${ovndbClone} notify=true`),
+            pcs(controlNode, `resource meta ${ovndbResource} notify=`),
+            pcs(controlNode, `resource meta ${ovndbClone} notify=true`),
           ],
         ]),
-        restartDatabasesStep(executingNode),
-        waitForEffectStep(
-          executingNode,
-          'Wait until every backup replicates',
-          (latestView) => describeMissingPacemakerHealth(latestView, members),
-          (latestView) => `${listPromotedNodes(latestView).join()} is promoted`,
-        ),
+        restartDatabasesStep(controlNode),
+        waitForEffectStep(controlNode, 'Wait until every backup replicates', unmet, describeResult),
       ];
     },
   },
 ];
 
-const restartDatabasesStep = (executingNode: string) =>
+const restartDatabasesStep = (controlNode: string) =>
   commandsStep(
     'restart',
     'Restart the databases',
     [
       [
-        pcs(executingNode, `resource disable ${ovndbResource} --wait=60`),
-        pcs(executingNode, `resource enable ${ovndbResource} --wait=60`),
+        pcs(controlNode, `resource disable ${ovndbResource} --wait=60`),
+        pcs(controlNode, `resource enable ${ovndbResource} --wait=60`),
       ],
     ],
     { timeout: 150_000 },

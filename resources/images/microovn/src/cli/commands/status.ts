@@ -4,7 +4,7 @@ import { CommandError, prefixCommandError } from '../command-error.ts';
 import { stripPort } from '../host-address.ts';
 import { certificateTitles } from './certificate-text.ts';
 
-const TITLES = { nb: 'OVN Northbound', sb: 'OVN Southbound' } as const;
+const DATABASE_TITLES = { nb: 'OVN Northbound', sb: 'OVN Southbound' } as const;
 
 /**
  * The command `microovn status`, which shows the members, their services, the schema versions of the OVN databases and
@@ -20,7 +20,7 @@ export const microOvnStatusCommand: MicroOvnCommand = {
     } catch (thrown) {
       throw prefixCommandError(thrown, 'failed listing services: ');
     }
-    out(`MicroOVN deployment summary:\n${membersText(members)}OVN Database summary:\n`);
+    out(`MicroOVN deployment summary:\n${formatMembers(members)}OVN Database summary:\n`);
     // The requests run in parallel, and their texts are printed in this order.
     const summaries = [
       describeDatabase(daemon, 'nb'),
@@ -32,26 +32,26 @@ export const microOvnStatusCommand: MicroOvnCommand = {
 };
 
 /**
- * Compares the schema version that a database runs (`active`) with the version that each member's software expects. If
- * a request fails, its error is printed above the summary.
+ * Compares the active schema version of a database with the version that each member's software expects. If a request
+ * fails, its error is printed above the summary.
  */
 async function describeDatabase(daemon: MicroOvnInvocation['daemon'], database: OvnDatabase): Promise<string> {
-  let problem = '';
-  const recordProblem = (thrown: unknown) => {
+  let errorLine = '';
+  const recordError = (thrown: unknown) => {
     if (!(thrown instanceof CommandError)) throw thrown;
-    problem = `Error creating ${TITLES[database]} Database summary: ${thrown.message}\n`;
+    errorLine = `Error creating ${DATABASE_TITLES[database]} Database summary: ${thrown.message}\n`;
   };
   const params = { database };
   const [active, expected] = await Promise.all([
-    daemon.call('GET /1.0/ovsdb/schema/:database/active', { params }).catch(recordProblem),
-    daemon.call('GET /1.0/ovsdb/schema/:database/expected/all', { params }).catch(recordProblem),
+    daemon.call('GET /1.0/ovsdb/schema/:database/active', { params }).catch(recordError),
+    daemon.call('GET /1.0/ovsdb/schema/:database/expected/all', { params }).catch(recordError),
   ]);
-  return problem + databaseText(TITLES[database], active?.version ?? '', expected ?? []);
+  return errorLine + formatSchemaVersions(DATABASE_TITLES[database], active?.version ?? '', expected ?? []);
 }
 
-async function describeExpiredCertificates(daemon: MicroOvnInvocation['daemon'], now: number): Promise<string> {
+async function describeExpiredCertificates(daemon: MicroOvnInvocation['daemon'], nowMs: number): Promise<string> {
   try {
-    return expiredText(await daemon.call('GET /1.0/certificates'), now);
+    return formatExpiredCertificates(await daemon.call('GET /1.0/certificates'), nowMs);
   } catch (thrown) {
     if (!(thrown instanceof CommandError)) throw thrown;
     return `Error checking certificates: ${thrown.message}\n`;
@@ -59,7 +59,7 @@ async function describeExpiredCertificates(daemon: MicroOvnInvocation['daemon'],
 }
 
 /** Formats the members, two lines each, sorted by name. */
-function membersText(members: readonly MemberServices[]): string {
+function formatMembers(members: readonly MemberServices[]): string {
   return [...members]
     .sort((left, right) => (left.name < right.name ? -1 : 1))
     .map(({ name, address, services }) => {
@@ -69,9 +69,9 @@ function membersText(members: readonly MemberServices[]): string {
 }
 
 /** Formats one line if every member expects the active schema version, and otherwise a warning with all versions. */
-function databaseText(title: string, active: string, expected: readonly ExpectedSchema[]): string {
-  // `active` and `expected` are empty if the request for them failed.
-  if (active !== '' && expected.length > 0 && expected.every(({ version }) => version === active)) {
+function formatSchemaVersions(title: string, active: string, expected: readonly ExpectedSchema[]): string {
+  const didRequestsSucceed = active !== '' && expected.length > 0;
+  if (didRequestsSucceed && expected.every(({ version }) => version === active)) {
     return `${title}: OK (${active})\n`;
   }
   const report = expected.map(({ member, version, problem }) => {
@@ -85,14 +85,14 @@ function databaseText(title: string, active: string, expected: readonly Expected
   );
 }
 
-/** Formats a line for each of this member's certificates that has expired. `now` is in milliseconds since 1970. */
-function expiredText(certificates: MemberCertificates, now: number): string {
+/** Formats a line for each of this member's certificates that has expired. */
+function formatExpiredCertificates(certificates: MemberCertificates, nowMs: number): string {
   const expirations = [
     { title: 'OVN CA', expires: certificates.ca.expires },
     ...certificateTitles.map(({ name, title }) => ({ title, expires: certificates.services[name]?.expires ?? null })),
   ];
   return expirations
-    .filter(({ expires }) => expires !== null && expires < now)
+    .filter(({ expires }) => expires !== null && expires < nowMs)
     .map(({ title }) => `${title} certificate has expired\n`)
     .join('');
 }
