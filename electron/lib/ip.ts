@@ -5,10 +5,10 @@ import ipaddr from 'ipaddr.js';
  * A cheap pre-check for IPv6: the text has `::` or at least six colons. Node's own pattern takes 6 ms to compile, which
  * is wasted on MAC addresses and names. This pattern also rejects a zone (`%eth0`), which Node accepts.
  */
-const mayBeIpv6 = /^(?=.*::|(?:[^:]*:){6})[^%]*$/;
+const possibleIpv6Pattern = /^(?=.*::|(?:[^:]*:){6})[^%]*$/;
 
 /** Whether a text is an IP address in a form that OVN accepts. `10.1` and `0x0a000001` are not. */
-export const isIpAddress = (text: string): boolean => isIPv4(text) || (mayBeIpv6.test(text) && isIPv6(text));
+export const isIpAddress = (text: string): boolean => isIPv4(text) || (possibleIpv6Pattern.test(text) && isIPv6(text));
 
 /** Whether a valid address or subnet is IPv6. */
 export const isIpv6 = (address: string): boolean => address.includes(':');
@@ -17,10 +17,10 @@ export const isIpv6 = (address: string): boolean => address.includes(':');
  * Returns the subnet of an address with a prefix length, e.g. `10.1.0.0/24` for `10.1.0.1/24`. Null for any other text.
  */
 export function getSubnet(cidr: string): string | null {
-  const [address = '', length] = cidr.split('/');
+  const [address = '', prefixLength] = cidr.split('/');
   if (!isIpAddress(address) || !ipaddr.isValidCIDR(cidr)) return null;
   const family = isIpv6(address) ? ipaddr.IPv6 : ipaddr.IPv4;
-  return `${family.networkAddressFromCIDR(cidr).toString()}/${length}`;
+  return `${family.networkAddressFromCIDR(cidr).toString()}/${prefixLength}`;
 }
 
 /**
@@ -37,12 +37,12 @@ export function isInSubnet(cidr: string, address: string): boolean {
 export const isMulticast = (address: string): boolean => ipaddr.parse(address).range() === 'multicast';
 
 /** Whether an address is the broadcast address of an IPv4 subnet. With /31 and /32 there is none. */
-export const isBroadcastAddress = (subnet: string, address: string): boolean =>
-  !isIpv6(subnet) &&
-  isInSubnet(subnet, address) &&
-  !isHostAddress(`${address}/${subnet.split('/')[1]}`) &&
-  // Of the two addresses that no host can have, exclude the network address.
-  !subnet.startsWith(`${address}/`);
+export function isBroadcastAddress(subnet: string, address: string): boolean {
+  if (isIpv6(subnet) || !isInSubnet(subnet, address)) return false;
+  const isNetworkOrBroadcast = !isHostAddress(`${address}/${subnet.split('/')[1]}`);
+  const isNetworkAddress = subnet.startsWith(`${address}/`);
+  return isNetworkOrBroadcast && !isNetworkAddress;
+}
 
 /** Returns the 4 or 16 bytes of a valid address. */
 export const getAddressBytes = (address: string): readonly number[] => ipaddr.parse(address).toByteArray();
@@ -58,9 +58,9 @@ export function parseEndpoint(text: string): { readonly address: string; readonl
  * address. With /31 and /32, all addresses are for hosts (RFC 3021).
  */
 export function isHostAddress(cidr: string): boolean {
-  const [address, length] = ipaddr.IPv4.parseCIDR(cidr);
+  const [address, prefixLength] = ipaddr.IPv4.parseCIDR(cidr);
   const reserved = [ipaddr.IPv4.networkAddressFromCIDR(cidr), ipaddr.IPv4.broadcastAddressFromCIDR(cidr)];
-  return length > 30 || !reserved.some((reservedAddress) => reservedAddress.match(address, 32));
+  return prefixLength > 30 || !reserved.some((reservedAddress) => reservedAddress.match(address, 32));
 }
 
 /** Yields the addresses of an IPv4 subnet that a host can have, lowest first. */

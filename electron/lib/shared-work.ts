@@ -3,7 +3,7 @@
  * aborted when all callers have been aborted. Each caller receives the output lines printed after it joined.
  */
 export class SharedWork<T> {
-  private readonly running = new Map<string, Running<T>>();
+  private readonly jobsByKey = new Map<string, Job<T>>();
 
   /** Joins the running work with this key, or starts it. Rejects with the signal's reason when the signal fires. */
   async join(
@@ -13,49 +13,49 @@ export class SharedWork<T> {
     signal: AbortSignal,
   ): Promise<T> {
     signal.throwIfAborted();
-    const shared = this.running.get(key) ?? this.begin(key, work);
+    const job = this.jobsByKey.get(key) ?? this.startJob(key, work);
     // Wrap the callback, so that the set has one entry for each caller even if two pass the same function.
     const listener = (line: string) => onLine(line);
-    shared.listeners.add(listener);
+    job.listeners.add(listener);
     let onAbort: (() => void) | undefined;
     const aborted = new Promise<never>((_resolve, reject) => {
       onAbort = () => reject(signal.reason as Error);
       signal.addEventListener('abort', onAbort, { once: true });
     });
     try {
-      return await Promise.race([shared.result, aborted]);
+      return await Promise.race([job.result, aborted]);
     } finally {
       if (onAbort !== undefined) signal.removeEventListener('abort', onAbort);
-      shared.listeners.delete(listener);
+      job.listeners.delete(listener);
       // Finished work is no longer in the map, so this only aborts unfinished work that has lost its last caller.
-      if (shared.listeners.size === 0 && this.running.get(key) === shared) {
-        this.running.delete(key);
-        shared.abort.abort();
+      if (job.listeners.size === 0 && this.jobsByKey.get(key) === job) {
+        this.jobsByKey.delete(key);
+        job.abortController.abort();
         // Wait for the work's cleanup, so that nothing is left behind when the caller sees the cancellation.
-        await shared.result.then(ignore, ignore);
+        await job.result.then(ignore, ignore);
       }
     }
   }
 
-  private begin(key: string, work: (onLine: (line: string) => void, signal: AbortSignal) => Promise<T>): Running<T> {
+  private startJob(key: string, work: (onLine: (line: string) => void, signal: AbortSignal) => Promise<T>): Job<T> {
     const listeners = new Set<(line: string) => void>();
-    const abort = new AbortController();
+    const abortController = new AbortController();
     const result = work((line) => {
       for (const listener of listeners) listener(line);
-    }, abort.signal);
-    const running = { listeners, abort, result };
-    this.running.set(key, running);
+    }, abortController.signal);
+    const job = { listeners, abortController, result };
+    this.jobsByKey.set(key, job);
     const forget = () => {
-      if (this.running.get(key) === running) this.running.delete(key);
+      if (this.jobsByKey.get(key) === job) this.jobsByKey.delete(key);
     };
     result.then(forget, forget);
-    return running;
+    return job;
   }
 }
 
-interface Running<T> {
+interface Job<T> {
   readonly listeners: Set<(line: string) => void>;
-  readonly abort: AbortController;
+  readonly abortController: AbortController;
   readonly result: Promise<T>;
 }
 

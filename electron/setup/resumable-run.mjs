@@ -8,8 +8,8 @@ import { listSuiteNames } from './test-choice.mjs';
 import { runTests } from './test-run.mjs';
 
 /**
- * Returns the names of the test parts on the command line. With `--list`, prints the names of all parts as JSON and
- * exits.
+ * Returns the names of the test suites on the command line, which the usage text calls parts. With `--list`, prints the
+ * names of all suites as JSON and exits.
  * @param {string} script the script's name in package.json
  * @param {readonly import('./suites.mjs').Suite[]} suites
  */
@@ -25,24 +25,26 @@ Parts: ${listSuiteNames(suites).join(', ')}`;
 }
 
 /**
- * Runs parts of the long tests, and records passes in a journal. Until a run has passed completely, the same command on
- * the same sources skips what has already passed.
- * @param {string} name identifies the command in the journal's file name
+ * Runs long test suites, and records in a journal which files have passed. Until all have passed, repeating the command
+ * on the same sources skips those files.
+ * @param {string} commandName identifies the command in the journal's file name
  * @param {readonly import('./suites.mjs').Suite[]} suites
  * @param {readonly string[]} args the user's arguments
  */
-export async function runResumable(name, suites, args) {
+export async function runResumable(commandName, suites, args) {
   // E.g. `all-1a2b3c4d`, followed by the seed if there is one.
-  const journalName = [name, sourcesHash(root), process.env['TEST_SEED'] ?? []].flat().join('-');
+  const journalName = [commandName, sourcesHash(root), process.env['TEST_SEED']]
+    .filter((part) => part !== undefined)
+    .join('-');
   // The journal is not in `test/output`, because every run empties that folder.
-  const journal = join(root, 'node_modules', '.cache', 'test-journals', encodeURIComponent(journalName));
-  process.env['TEST_JOURNAL'] = journal;
+  const journalPath = join(root, 'node_modules', '.cache', 'test-journals', encodeURIComponent(journalName));
+  process.env['TEST_JOURNAL'] = journalPath;
   const isPending = (file) => !hasPassed(buildJournalEntry(join(root, file)));
   const passedFiles = suites.flatMap(({ files = [] }) => files).filter((file) => !isPending(file));
   if (passedFiles.length > 0)
-    say(`Resuming without ${passedFiles.length} files that have passed. To start again, remove ${journal}.`);
+    say(`Resuming without ${passedFiles.length} files that have passed. To start again, remove ${journalPath}.`);
   const pendingSuites = suites.map((suite) => ({ ...suite, files: suite.files?.filter(isPending) }));
   await runTests(pendingSuites, args, 'part');
-  if (process.exitCode === 0) rmSync(journal, { force: true });
+  if (process.exitCode === 0) rmSync(journalPath, { force: true });
   else say('The same command continues with what has not passed.');
 }

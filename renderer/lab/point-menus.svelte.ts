@@ -17,42 +17,44 @@ interface OpenMenu {
   readonly content: () => { readonly head?: MenuHead; readonly items: readonly MenuEntry[] };
 }
 
-/** The sources of the menus' entries. */
+/** The objects that provide the menus' entries. */
 interface PointMenuDependencies {
   readonly nodeTasks: NodeTasks;
   readonly actions: ActionTasks;
 }
 
 /**
- * The state of the lab screen's context menus for nodes. They have no button: they open at the pointer, or from another
- * menu.
+ * The state of the context menus of the lab screen's nodes. These menus have no button: they open at the pointer, or
+ * from another menu.
  */
 export class PointMenus {
-  #open = $state.raw<OpenMenu | null>(null);
+  #openMenu = $state.raw<OpenMenu | null>(null);
 
   constructor(
     private readonly lab: LabState,
-    private readonly parts: PointMenuDependencies,
+    private readonly dependencies: PointMenuDependencies,
   ) {}
 
   /** The open menu with its current entries, or null if none is open. */
   get open(): (Omit<OpenMenu, 'content'> & ReturnType<OpenMenu['content']>) | null {
-    return this.#open === null ? null : { at: this.#open.at, name: this.#open.name, ...this.#open.content() };
+    return this.#openMenu === null
+      ? null
+      : { at: this.#openMenu.at, name: this.#openMenu.name, ...this.#openMenu.content() };
   }
 
   close(): void {
-    this.#open = null;
+    this.#openMenu = null;
   }
 
-  /** Opens a menu. Its actions apply to the present, so the canvas returns to the live view. */
+  /** Opens a menu. Its entries act on the lab as it is now, so the canvas leaves any past moment that it shows. */
   #show(menu: OpenMenu): void {
     this.lab.past.returnToLive();
-    this.#open = menu;
+    this.#openMenu = menu;
   }
 
   /** Opens the menu of everything that can be done with a node. */
   openNode(node: string, at: WindowPoint): void {
-    const content = () => ({ items: this.parts.nodeTasks.items(node) });
+    const content = () => ({ items: this.dependencies.nodeTasks.items(node) });
     this.#show({ name: labWords.lab.actionsFor(node), at, content });
   }
 
@@ -61,7 +63,7 @@ export class PointMenus {
    * the focus first.
    */
   readonly openNodeActions = (node: string): void => {
-    const { actions } = this.parts;
+    const { actions } = this.dependencies;
     const content = () => ({ head: actions.getMenuHead(node), items: actions.items(node) });
     requestAnimationFrame(() =>
       this.#show({ name: labWords.actions.actionsFor(node), at: getPointBelowNode(node), content }),

@@ -1,10 +1,9 @@
 /**
- * All keyboard shortcuts, by the scope in which they work. Event handlers call {@link findShortcut}; the list that `?`
- * opens, the menus and the palette show {@link formatShortcut}.
+ * All keyboard shortcuts, by the scope in which they work. Event handlers call {@link findShortcut}. The help, the
+ * menus and the palette show {@link formatShortcut}.
  *
- * A chord is the modifiers `Ctrl+` (which also matches Cmd), `Cmd+`, `Alt+` and `Shift+`, then the `key` of a
- * KeyboardEvent, or its `code` where the position on the keyboard matters. The chords in `also` work too, but are not
- * shown.
+ * A chord consists of modifiers (`Ctrl+`, `Cmd+`, `Alt+`, `Shift+`) and the `key` of a KeyboardEvent. Where the
+ * position on the keyboard matters, it has the event's `code` instead of its `key`. `Ctrl+` also matches Cmd.
  */
 export const keyTable = {
   page: {
@@ -65,6 +64,7 @@ export const keyTable = {
 
 interface Binding {
   readonly chords: readonly string[];
+  /** Chords that work too, but are not shown. */
   readonly also?: readonly string[];
   /** A label to show instead of a long list of chords. */
   readonly label?: string;
@@ -81,7 +81,7 @@ const getBindings = (scope: KeyScope): Readonly<Record<string, Binding>> => keyT
 /** Returns the name of the scope's shortcut that a key event matches, or null if there is none. */
 export function findShortcut<S extends KeyScope>(scope: S, event: KeyPress): KeyName<S> | null {
   for (const [name, { chords, also = [] }] of Object.entries(getBindings(scope)))
-    if ([...chords, ...also].some((chord) => isPressed(chord, event))) return name as KeyName<S>;
+    if ([...chords, ...also].some((chord) => matchesChord(chord, event))) return name as KeyName<S>;
   return null;
 }
 
@@ -105,12 +105,12 @@ export function handlesPlainKeys(target: EventTarget | null): boolean {
   return target instanceof Element && target.closest(selector) !== null;
 }
 
-/** Whether a key event has the chord's key and its modifiers (`held`). */
-function isPressed(chord: string, event: KeyPress): boolean {
+/** Whether a key event has the chord's key and modifiers. */
+function matchesChord(chord: string, event: KeyPress): boolean {
   const { held, key } = parseChord(chord);
   if (event.code !== key && event.key.toLowerCase() !== key.toLowerCase()) return false;
   // Shift is ignored for a plain character, because the keyboard layout decides which characters need it.
-  const isCharacter = held === '' && key.length === 1;
+  const isPlainCharacter = held === '' && key.length === 1;
   // `Cmd+` needs the Cmd key. `Ctrl+` accepts either Ctrl or Cmd, and any other chord allows neither.
   const matchesCtrlOrCmd = held.includes('Cmd')
     ? event.metaKey
@@ -118,11 +118,11 @@ function isPressed(chord: string, event: KeyPress): boolean {
   return (
     matchesCtrlOrCmd &&
     event.altKey === held.includes('Alt') &&
-    (isCharacter || event.shiftKey === held.includes('Shift'))
+    (isPlainCharacter || event.shiftKey === held.includes('Shift'))
   );
 }
 
-/** Splits a chord into its modifiers (`held`) and its key, e.g. `Ctrl+Shift+` and `KeyP`. */
+/** Splits a chord into its modifiers and its key, e.g. `Ctrl+Shift+` and `KeyP`. */
 function parseChord(chord: string): { readonly held: string; readonly key: string } {
   const held = /^(?:(?:Ctrl|Cmd|Alt|Shift)\+)*/.exec(chord)?.[0] ?? '';
   return { held, key: chord.slice(held.length) };

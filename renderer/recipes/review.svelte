@@ -17,52 +17,53 @@
   }
   let { review, children }: Props = $props();
 
-  const text = words.recipe;
+  const recipeWords = words.recipe;
   /** The maximum number of files that start expanded. More would make the dialog slow. */
   const maxExpandedFiles = 20;
-  /**
-   * Whether a file should start expanded. While the user reviews an unapproved update of an earlier version, the
-   * changed files matter. Otherwise, all files except Markdown files matter.
-   */
-  const isWorthReading = ({ path, change }: ReviewedFile) =>
-    review.earlier === undefined || review.approved ? !path.endsWith('.md') : change !== 'same';
+  /** Whether a file should start expanded: in an update the changed files, and otherwise all but the Markdown files. */
+  function isWorthReading({ path, change }: ReviewedFile): boolean {
+    const isUnapprovedUpdate = review.earlier !== undefined && !review.approved;
+    return isUnapprovedUpdate ? change !== 'same' : !path.endsWith('.md');
+  }
   const expandedFiles = $derived(review.files.filter(isWorthReading).slice(0, maxExpandedFiles));
 </script>
 
 <dl>
-  <dt>{text.name}</dt>
+  <dt>{recipeWords.name}</dt>
   <dd><code>{review.name}</code></dd>
-  <dt>{text.summary}</dt>
+  <dt>{recipeWords.summary}</dt>
   <dd>{review.summary}</dd>
   {#if review.folder !== undefined}
-    <dt>{text.folder}</dt>
+    <dt>{recipeWords.folder}</dt>
     <dd><code>{review.folder}</code></dd>
   {/if}
-  <dt>{text.version}</dt>
+  <dt>{recipeWords.version}</dt>
   <dd class="version">
     <code title={review.hash}>{shortHash(review.hash)}</code>
-    {#if review.replaces !== undefined}<span class="sub t12">{text.replaces(shortHash(review.replaces))}</span>{/if}
+    {#if review.replaces !== undefined}<span class="sub t12">
+        {recipeWords.replaces(shortHash(review.replaces))}
+      </span>{/if}
     {#if review.origin !== 'shipped'}<span class="sub t12"><TestLine version={review} /></span>{/if}
   </dd>
 </dl>
 
-<section aria-label={text.privileges}>
-  <h3>{text.privileges}</h3>
+<section aria-label={recipeWords.privileges}>
+  <h3>{recipeWords.privileges}</h3>
   <Privileges privileges={review.privileges} />
   {@render children()}
 </section>
 
-<section aria-label={text.files}>
+<section aria-label={recipeWords.files}>
   <h3>
-    {text.files}
+    {recipeWords.files}
     {#if review.earlier !== undefined}<span class="sub t12">
-        {text.comparedWith(shortHash(review.earlier.hash))}
+        {recipeWords.comparedWith(shortHash(review.earlier.hash))}
       </span>{/if}
   </h3>
-  {#if review.partial}<p class="sub">{text.partial}</p>{/if}
+  {#if review.partial}<p class="sub">{recipeWords.partial}</p>{/if}
   {#each review.files as file (file.path)}<FileView {file} startsOpen={expandedFiles.includes(file)} />{/each}
   {#each review.earlier?.removedFiles ?? [] as path (path)}
-    <p class="removed"><code>{path}</code> <b class="t12">{text.removed}</b></p>
+    <p class="removed"><code>{path}</code> <b class="t12">{recipeWords.removed}</b></p>
   {/each}
 </section>
 

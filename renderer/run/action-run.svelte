@@ -72,7 +72,7 @@
   {:else if run?.experiment !== undefined && run.id === runId}
     <ExperimentPanel {run} view={run.experiment} {lab} onClose={close} />
   {:else if run !== null && run.id === runId}
-    <Steps {run} {lab} {onShell} onClose={close} />
+    <Steps {run} {lab} onOpenTerminal={onShell} onClose={close} />
   {:else}
     <p class="wait dim"><Mark kind="run" />{words.run.starting}</p>
   {/if}

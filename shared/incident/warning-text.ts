@@ -3,7 +3,7 @@ import type { Warning } from '../model/warning.ts';
 import type { WarningCode } from '../model/warning-codes.ts';
 
 /** Short descriptions of the warnings about a node, to follow its name. */
-const nodeStates: Readonly<Record<WarningCode, string>> = {
+const nodePhrases: Readonly<Record<WarningCode, string>> = {
   'client/refused': 'refuses clients',
   'client/unreachable': 'cannot be reached by clients',
   'node/not-a-member': 'is not a member',
@@ -24,7 +24,7 @@ const nodeStates: Readonly<Record<WarningCode, string>> = {
 };
 
 /** Short descriptions of the warnings about a database, to follow its name. */
-const databaseStates: Readonly<Record<WarningCode, string>> = {
+const databasePhrases: Readonly<Record<WarningCode, string>> = {
   'database/commits-wait': 'holds up commits',
   'database/disagreement': 'has no agreed leader',
   'database/even-voters': 'has an even number of voters',
@@ -34,7 +34,7 @@ const databaseStates: Readonly<Record<WarningCode, string>> = {
 };
 
 /** Short descriptions of the warnings about the whole lab. */
-const labStates: Readonly<Record<WarningCode, string>> = {
+const labSummaries: Readonly<Record<WarningCode, string>> = {
   'change/running': 'The lab is being changed',
   'drill/interrupted': 'A drill was interrupted',
   'experiment/interrupted': 'An experiment was interrupted',
@@ -48,10 +48,14 @@ const labStates: Readonly<Record<WarningCode, string>> = {
  * Summarises a warning in a few words, e.g. `node-3 cannot write`. Null for a product-specific warning, which only its
  * message explains.
  */
-export function summariseWarning({ node, code, database }: Warning, databases: readonly DatabaseView[]): string | null {
-  const subject = node ?? databases.find(({ id }) => id === database)?.short ?? 'The lab';
-  const state = (node === undefined ? databaseStates : nodeStates)[code];
-  return state === undefined ? (labStates[code] ?? null) : `${subject} ${state}`;
+export function summariseWarning(
+  { node, code, database: databaseId }: Warning,
+  databases: readonly DatabaseView[],
+): string | null {
+  const subject = node ?? databases.find(({ id }) => id === databaseId)?.short ?? 'The lab';
+  const phrase = node === undefined ? databasePhrases[code] : nodePhrases[code];
+  if (phrase !== undefined) return `${subject} ${phrase}`;
+  return labSummaries[code] ?? null;
 }
 
 /** Returns the first sentence of a warning's message, without a full stop. */

@@ -11,11 +11,12 @@ import { formatRecipeReview } from './review-lines.ts';
  */
 export async function addRecipe(cli: CliContext, folder: string, options: ApprovalOptions): Promise<void> {
   const review = await reviewRecipeFolder(cli, resolve(folder));
-  const { name, hash, privileges } = await approveRecipeReview(cli, review, options, /* add */ true);
-  const { replaces } = review;
-  printResult(cli, 'recipe-add', { added: name, hash, ...(replaces === undefined ? {} : { replaces }) }, () => [name]);
+  const { name, hash, privileges } = await approveRecipeReview(cli, review, options, /* shouldAddToList */ true);
+  const { replaces: replacedHash } = review;
+  const result = { added: name, hash, ...(replacedHash === undefined ? {} : { replaces: replacedHash }) };
+  printResult(cli, 'recipe-add', result, () => [name]);
   if (cli.json) return;
-  if (replaces !== undefined) printNote(cli, `It replaces version ${shortHash(replaces)} for new labs.`);
+  if (replacedHash !== undefined) printNote(cli, `It replaces version ${shortHash(replacedHash)} for new labs.`);
   // A recipe that needs rights over the host, and has not been granted them, can only run in virtual machines.
   const engineOption = privileges.some(({ level, allowed }) => level === 'host' && !allowed) ? ' --on vm' : '';
   printNote(cli, `Version ${shortHash(hash)} is added. Next: \`quorate deploy ${name}${engineOption}\``);
@@ -25,8 +26,8 @@ export async function addRecipe(cli: CliContext, folder: string, options: Approv
  * Runs `quorate recipe show`: prints all files and privileges of a recipe folder, without running any of it.
  * @throws LabError 'input/*'
  */
-export async function showRecipe(cli: CliContext, target: string): Promise<void> {
-  const review = await reviewRecipeFolder(cli, target);
+export async function showRecipe(cli: CliContext, nameOrFolder: string): Promise<void> {
+  const review = await reviewRecipeFolder(cli, nameOrFolder);
   const approvalState = review.approved ? 'approved' : 'not approved';
   const state = review.origin === 'shipped' ? 'part of Quorate' : approvalState;
   printResult(cli, 'recipe-show', review, () => [...formatRecipeReview(review, 'all'), `It is ${state}.`]);

@@ -14,13 +14,16 @@ import type { Observations } from './observer.ts';
  * optional.
  */
 export interface ObserverPart {
-  /** Called with each new list of nodes from the engine. Changes are reported after all parts have been called. */
+  /**
+   * Called with each new list of nodes from the engine. The observer reports a change only after it has called all
+   * parts.
+   */
   follow?(nodes: readonly WatchedNode[]): void;
-  /** Called after each change, before it is reported. */
+  /** Called after the observations have changed, before the observer reports that. */
   react?(): void;
-  /** False while initial responses are outstanding. Plans and `inspect` wait for them. */
+  /** False while the first responses are outstanding. Plans and `inspect` wait until it is true. */
   readonly settled?: boolean;
-  /** True while a warning may follow soon. */
+  /** True while the part has seen a problem that may soon become a warning. */
   readonly waiting?: boolean;
   close?(): void;
 }
@@ -29,8 +32,8 @@ export interface ObserverPart {
 export interface ProductWatch extends ObserverPart {
   /**
    * Returns the current observations.
-   * @param hasPersisted debounces problems that only count if they persist. A problem that is not passed to it during a
-   *   call counts as over.
+   * @param hasPersisted tells whether a problem has lasted long enough to count. Pass it every current problem on each
+   *   call, since a problem that is left out counts as over.
    */
   current(hasPersisted: HasPersisted): Observations;
 }
@@ -43,7 +46,7 @@ export interface ObserverSource {
   /** True until the initial poll has finished. */
   readonly asking: boolean;
   readonly settled: boolean;
-  freeze(frozen: boolean): void;
+  freeze(isPaused: boolean): void;
   close(): void;
 }
 
@@ -64,14 +67,14 @@ export interface ObservedLab {
   readonly engine: NodeAccess;
   readonly nodes: LabNodes;
   /**
-   * The known link faults. The verdict already applies them to databases (`markLinks`), so a watch only needs them for
-   * anything else, such as tunnels.
+   * The known link faults. The headline already takes their effect on databases into account, so a watch only needs
+   * them for other things, such as tunnels.
    */
   readonly links: KnownLinks;
   readonly now: () => Millis;
   /**
-   * Returns the milliseconds since all sources had their first result, and 0 until then. In a large lab, that can be
-   * seconds after observation began.
+   * Returns the milliseconds since the last source got its first result, and 0 until then. In a large lab, that result
+   * can come seconds after observation began.
    */
   readonly settledFor: () => number;
   /**
@@ -85,16 +88,19 @@ export interface ObservedLab {
    * Reports a response that equals the last one. Only timestamps change, so many of these are batched into one view.
    */
   readonly reportUnchanged: () => void;
-  /** Includes a part in the life cycle. Parts are called in the order in which they were added, the watch last. */
+  /**
+   * Registers a part with the observer. Parts are called in the order in which they were added, and the watch is called
+   * last.
+   */
   add<P extends ObserverPart>(part: P): P;
   /**
-   * Maintains one source on each node, or on the nodes that `includes` accepts. A source is opened when its node
-   * starts, and frozen while its node is paused. The observer is not settled until every source has a first result.
+   * Maintains one source on each node, or on the nodes that `nodeFilter` accepts. A source is opened when its node
+   * starts, and paused while its node is paused. The observer is not settled until every source has a first result.
    */
-  openSources<S extends ObserverSource>(open: OpenSource<S>, includes?: NodeFilter): NodeSources<S>;
+  openSources<S extends ObserverSource>(open: OpenSource<S>, nodeFilter?: NodeFilter): NodeSources<S>;
   /**
-   * Observes another product in the same lab, on all nodes or on those that `includes` accepts.
-   * @returns a function for its current observations
+   * Observes another product in the same lab, on all nodes or on those that `nodeFilter` accepts.
+   * @returns a function that returns the other product's current observations
    */
-  nestWatch(open: OpenWatch, includes?: NodeFilter): () => Observations;
+  nestWatch(open: OpenWatch, nodeFilter?: NodeFilter): () => Observations;
 }

@@ -1,7 +1,7 @@
 import type { NodeCommand, Step, StepOf, CommandArgument } from '../steps/step.ts';
 
 /** Builds a command to run in a node, e.g. `on('node-1', 'ovn-nbctl', 'show')`. */
-export const on = (node: string, ...words: readonly CommandArgument[]): NodeCommand => ({ node, words });
+export const on = (node: string, ...argv: readonly CommandArgument[]): NodeCommand => ({ node, words: argv });
 
 /**
  * Builds a step that runs commands, with a timeout of one minute unless `options` sets another. The chains run in
@@ -29,12 +29,12 @@ export function procedureStep(id: string, title: string, run: StepOf<'procedure'
 }
 
 /**
- * Builds a command for `Recipe.waitUntilIdle`, which waits until a program has exited in a node, and prints the
- * program's command lines meanwhile.
- * The wait is needed because commands keep running after the backend that started them is killed. A new plan would see
- * their partial results, or conflict with them.
- * Only processes without a terminal count, for which `ps` shows `?` instead of `pts/0`. A process with a terminal was
- * started by a user, and may be waiting for a password.
+ * Builds a command for `Recipe.waitUntilIdle`. It waits until a program has exited in a node, and meanwhile prints the
+ * program's command lines.
+ *
+ * A program keeps running if the backend that started it is killed, and would interfere with the next plan. Processes
+ * with a terminal are ignored, because a user started them, and they may be waiting for a password. `ps` prints `?` for
+ * a process without a terminal.
  * @param program name of the process for `ps -C`, e.g. `pcs`; never user input
  */
 export const waitForExitCommand =
@@ -47,8 +47,8 @@ export const waitForExitCommand =
     );
 
 /**
- * Marks each commands step to run concurrently with the step before it. If several fail, the run reports the error of
- * the first one in this list.
+ * Makes each step of the kind `commands` run concurrently with the step before it. If several steps fail, the run
+ * reports the error of the first one in this list.
  */
 export const runConcurrently = (steps: readonly Step[]): readonly Step[] =>
   steps.map((step, index) => (index > 0 && step.kind === 'commands' ? { ...step, runsWithPrevious: true } : step));

@@ -26,11 +26,10 @@ const createTimeoutMs = 300_000;
 
 /**
  * Creates nodes as Incus instances, spread across the cluster's hosts. Each node also gets a record: an Incus profile
- * that holds the node's `labels`, and `facts` such as its id and host (see `records.ts`). A placement says which host
- * runs a node of which lab and role.
+ * that holds the node's `labels`, and `facts` such as its id and host (see `records.ts`).
  */
 export class IncusNodeCreator {
-  /** The placements of nodes that are being created and may not have a record yet. */
+  /** The hosts chosen for nodes that are still being created, and may not have a record yet. */
   readonly #pendingPlacements = new Set<NodePlacement>();
 
   constructor(
@@ -47,7 +46,7 @@ export class IncusNodeCreator {
    */
   async create(spec: NodeSpec, signal: AbortSignal): Promise<string> {
     const { api, volumes } = this;
-    const [image, hosts, records, pool] = await Promise.all([
+    const [image, hosts, records, storagePool] = await Promise.all([
       this.images.find(spec.image, spec.vm).catch((error: unknown) => {
         // A restored node needs only its saved disk, so the image may be missing.
         if (spec.snapshot !== undefined && isErrorWithCode(error, 'image/unavailable')) return null;
@@ -59,10 +58,10 @@ export class IncusNodeCreator {
     ]);
     if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
     const networks = await this.#buildAttachments(spec, records);
-    const savedRecord = spec.snapshot === undefined ? null : getSavedNodeRecord(records, spec, spec.snapshot);
+    const snapshotRecord = spec.snapshot === undefined ? null : getSnapshotNodeRecord(records, spec, spec.snapshot);
     // A node must run where its data is: on the host of its saved disk, or on the host of the existing volumes that it
     // takes over.
-    const pinnedHost = savedRecord?.facts['host'] ?? (await this.#findVolumeHost(spec));
+    const pinnedHost = snapshotRecord?.facts['host'] ?? (await this.#findVolumeHost(spec));
     const role = spec.labels[labelKeys.role] ?? 'node';
     const eligibleHosts = spec.vm
       ? await listMachineCapableHosts(api, hosts)
@@ -76,32 +75,32 @@ export class IncusNodeCreator {
     const placement = { lab: spec.lab, role, host };
     this.#pendingPlacements.add(placement);
     let createdVolumes: readonly string[] = [];
-    let hasRecord = false;
+    let wasRecordCreated = false;
     try {
       const preparedVolumes = await volumes.prepare(spec, host);
       createdVolumes = preparedVolumes.made;
       if (spec.snapshot !== undefined) await this.#restoreVolumes(spec, spec.snapshot, host, signal);
       const id = generateNodeId(spec);
       await this.#createNodeRecord(spec, { id, host }, preparedVolumes.labels, records);
-      hasRecord = true;
+      wasRecordCreated = true;
       await api.operation({
         method: 'POST',
         path: '/instances',
         query: { target: host },
         purpose: `create the node ${spec.name}`,
         body: {
-          ...buildInstanceBody(spec, networks, pool, image?.environment ?? {}),
+          ...buildInstanceBody(spec, networks, storagePool, image?.environment ?? {}),
           source:
-            savedRecord === null
+            snapshotRecord === null
               ? { type: 'image', alias: getImageAlias(spec.image, spec.vm) }
-              : { type: 'copy', source: getSavedInstanceName(savedRecord.name), instance_only: true },
+              : { type: 'copy', source: getSavedInstanceName(snapshotRecord.name), instance_only: true },
         },
         timeout: createTimeoutMs,
         signal,
       });
       return id;
     } catch (error) {
-      if (hasRecord) await this.#cleanUp(spec.name).catch(() => undefined);
+      if (wasRecordCreated) await this.#removePartialNode(spec.name).catch(() => undefined);
       for (const name of createdVolumes) await volumes.remove(name).catch(() => undefined);
       throw error;
     } finally {
@@ -139,14 +138,16 @@ export class IncusNodeCreator {
   async #restoreVolumes(spec: NodeSpec, snapshotName: string, host: string, signal: AbortSignal): Promise<void> {
     const labels = { ...spec.labels, [labelKeys.lab]: spec.lab, [labelKeys.node]: spec.node };
     for (const volume of spec.volumes ?? []) {
-      const from = getSavedVolumeName(volume.name, { lab: spec.lab, name: snapshotName });
-      await this.volumes.copy({ from, to: volume.name, host, isDisk: spec.vm === true }, labels, signal);
+      const savedVolumeName = getSavedVolumeName(volume.name, { lab: spec.lab, name: snapshotName });
+      await this.volumes.copy(
+        { from: savedVolumeName, to: volume.name, host, isDisk: spec.vm === true },
+        labels,
+        signal,
+      );
     }
   }
 
-  /**
-   * Creates the node's record, replacing a leftover one. A record's `isUsed` says whether an instance uses its profile.
-   */
+  /** Creates the node's record, replacing a leftover one. */
   async #createNodeRecord(
     spec: NodeSpec,
     { id, host }: { readonly id: string; readonly host: string },
@@ -169,18 +170,19 @@ export class IncusNodeCreator {
       },
     };
     const isLeftover = records.some(({ name, kind, isUsed }) => name === spec.name && kind === 'node' && !isUsed);
-    // A record without an instance was left by a process that was killed between creating the two.
+    // A record that no instance uses is left over from a process that was killed before it created the instance.
     if (isLeftover) await removeRecord(this.api, spec.name);
     await createRecord(this.api, record);
   }
 
   /**
-   * Removes the instance and the record left by a failed or cancelled creation. An instance of that name which does not
-   * use the record belongs to somebody else, and is left alone.
+   * Removes the instance and the record left by a failed or cancelled creation. If no instance uses the record, an
+   * instance with this name belongs to somebody else, and is left alone.
    */
-  async #cleanUp(name: string): Promise<void> {
+  async #removePartialNode(name: string): Promise<void> {
     const path = `/instances/${encodeURIComponent(name)}`;
-    if ((await findRecord(this.api, name))?.isUsed === true)
+    const hasOwnInstance = (await findRecord(this.api, name))?.isUsed === true;
+    if (hasOwnInstance)
       await ignoreMissing(this.api.operation({ method: 'DELETE', path, purpose: `remove the node ${name}` }));
     await removeRecord(this.api, name);
   }
@@ -197,22 +199,22 @@ export function getNetworkFromRecords(
 }
 
 /**
- * Returns the record of a node's saved copy in a snapshot.
+ * Returns the record that a snapshot has stored for this node.
  * @throws LabError 'engine/not-found' if the snapshot does not have this node
  */
-function getSavedNodeRecord(
+function getSnapshotNodeRecord(
   records: readonly IncusRecord[],
   { lab, node }: NodeSpec,
   snapshotName: string,
 ): IncusRecord {
-  const savedRecord = records.find(
+  const snapshotRecord = records.find(
     ({ kind, labels }) =>
       kind === 'saved' &&
       labels[labelKeys.snapshotOf] === lab &&
       labels[labelKeys.snapshot] === snapshotName &&
       labels[labelKeys.node] === node,
   );
-  if (savedRecord !== undefined) return savedRecord;
+  if (snapshotRecord !== undefined) return snapshotRecord;
   throw new LabError('engine/not-found', `The snapshot ${snapshotName} of ${lab} does not have ${node}.`);
 }
 

@@ -10,7 +10,7 @@ import { packageRoot } from '../../lib/package-root.ts';
 export interface VmFolders {
   /** The folder for nodes, networks, volumes and snapshots. */
   readonly state: string;
-  /** The folder for what can be rebuilt: boot kits and the disks of images. */
+  /** The folder for what can be rebuilt: the disks of images, and the files with which machines boot. */
   readonly cache: string;
 }
 
@@ -36,15 +36,15 @@ export async function listImagesWithDisks({ cache }: VmFolders): Promise<readonl
 /** The folder with the sources of the boot kit: the kernel, modules and agent with which every machine boots. */
 export const kitSources = join(packageRoot, 'resources', 'vm');
 
-let kitVersion: string | null = null;
+let bootKitHash: string | null = null;
 
 /** Returns the folder of the boot kit. Its name contains a hash of the kit's sources. */
 export function getKitFolder({ cache }: VmFolders): string {
-  if (kitVersion === null) {
+  if (bootKitHash === null) {
     const hash = createHash('sha256');
     for (const name of readdirSync(kitSources).toSorted())
       hash.update(`${name}\0`).update(readFileSync(join(kitSources, name)));
-    kitVersion = hash.digest('hex').slice(0, 12);
+    bootKitHash = hash.digest('hex').slice(0, 12);
   }
-  return join(cache, `kit-${kitVersion}`);
+  return join(cache, `kit-${bootKitHash}`);
 }

@@ -13,11 +13,8 @@ import { hasExpectedWarning, findMatchingWarnings } from '../trials/scripted/jud
 import type { StagedTrouble, LabRedundancy } from './record.ts';
 import { describeLostRedundancy } from './redundancy.ts';
 
-// Builds the symptom report and the hints of a challenge, from its trouble's definition and from the lab's warnings.
-//
-// In a trouble, `says` is the expected warning, `mend` the steps of the manual repair, and `challenge.look` an optional
-// text that says where to look. A trouble refers to nodes by role, such as `leader`, and a `RoleAssignment` maps these
-// roles to nodes. In a `StagedTrouble`, `about` lists the affected nodes, and `cause` is shown when the challenge ends.
+// Builds the symptom report and the hints of a challenge, from its trouble's definition and from the lab's warnings. A
+// trouble refers to nodes by role, such as `leader`, and a `RoleAssignment` maps these roles to nodes.
 
 type Actions = RecipeInfo['actions'];
 
@@ -27,18 +24,19 @@ type Actions = RecipeInfo['actions'];
  */
 export const findTroubleWarnings = (
   view: LabView,
-  { says }: Trouble,
+  { says: expectedWarning }: Trouble,
   affectedNodes: readonly string[],
 ): readonly Warning[] =>
-  says === null
+  expectedWarning === null
     ? []
-    : findMatchingWarnings(view, says, affectedNodes).filter(
+    : findMatchingWarnings(view, expectedWarning, affectedNodes).filter(
         ({ code }) => code !== 'database/even-voters' && code !== 'database/one-domain',
       );
 
 /**
  * Builds a challenge's hints for a trouble that was just staged, from its definition alone, before any warning has
- * appeared. The three hints are `where` to look, the `line` with the evidence, and the `repair`.
+ * appeared. The three hints are `where` to look, the `line` with the evidence, and the `repair`. The `cause` is shown
+ * when the challenge ends.
  */
 export function buildInitialHints(
   view: LabView,
@@ -46,10 +44,11 @@ export function buildInitialHints(
   roles: RoleAssignment,
   actions: Actions,
 ): StagedTrouble {
-  const { name, title, challenge } = trouble;
+  const { name, title, challenge, mend: repairSteps } = trouble;
+  const customWhereHint = challenge?.look;
   const affectedNodes = listAffectedNodes(trouble, roles);
-  const manualRepair = (trouble.mend ?? []).flatMap((step) => toUserCommands(view, step, roles, actions));
-  const defaultHint =
+  const manualRepair = (repairSteps ?? []).flatMap((step) => toUserCommands(view, step, roles, actions));
+  const defaultWhereHint =
     affectedNodes.length === 0
       ? 'Write as a client does, and read the error.'
       : `Look at ${formatList(affectedNodes)}.`;
@@ -57,7 +56,7 @@ export function buildInitialHints(
     cause: { name, title, warning: '', repair: manualRepair },
     about: affectedNodes,
     mend: manualRepair,
-    where: substituteVariables(challenge?.look ?? defaultHint, roles.values),
+    where: substituteVariables(customWhereHint ?? defaultWhereHint, roles.values),
     line: 'Quorate saw no warning about this trouble. You may have repaired it already.',
     repair: manualRepair,
   };
@@ -73,17 +72,19 @@ export function addHintsFromWarning(
   staged: StagedTrouble,
   actions: Actions,
 ): StagedTrouble | null {
-  if (trouble.says === null || !hasExpectedWarning(view, trouble.says, staged.about)) return null;
-  const warnings = findTroubleWarnings(view, trouble, staged.about);
-  const repair = listRepairCommands(view, warnings, staged.mend, actions);
+  const { says: expectedWarning } = trouble;
+  const { about: affectedNodes, mend: manualRepair } = staged;
+  if (expectedWarning === null || !hasExpectedWarning(view, expectedWarning, affectedNodes)) return null;
+  const warnings = findTroubleWarnings(view, trouble, affectedNodes);
+  const repair = listRepairCommands(view, warnings, manualRepair, actions);
   if (repair.length === 0) return null;
   const { message = '', quote } = pickClearestWarning(warnings) ?? {};
   const logAdvice = quote?.log === undefined ? '' : ` Read the log ${quote.log.file} of ${quote.node}.`;
-  const hasOwnWhereHint = trouble.challenge?.look != null;
+  const hasCustomWhereHint = trouble.challenge?.look != null;
   return {
     ...staged,
     cause: { ...staged.cause, warning: message, repair },
-    where: hasOwnWhereHint ? staged.where : `${staged.where}${logAdvice}`,
+    where: hasCustomWhereHint ? staged.where : `${staged.where}${logAdvice}`,
     line: buildEvidenceLine(warnings),
     repair,
   };
@@ -105,13 +106,13 @@ function buildEvidenceLine(warnings: readonly Warning[]): string {
 }
 
 /** Returns the nodes that the trouble's warning is expected to name. */
-const listAffectedNodes = ({ says }: Trouble, roles: RoleAssignment): readonly string[] =>
-  says?.about === undefined ? [] : roles.nodes(says.about);
+const listAffectedNodes = ({ says: expectedWarning }: Trouble, roles: RoleAssignment): readonly string[] =>
+  expectedWarning?.about === undefined ? [] : roles.nodes(expectedWarning.about);
 
 /**
  * Returns the commands that repair what these warnings are about: the manual repair, and the first remedy of each
- * warning. If there is neither, it uses the lab's first general repair.
- * @param manualRepair the commands of the trouble's own `mend` steps
+ * warning. If there is neither, it uses the first repair that the lab offers at all.
+ * @param manualRepair the repair commands that the trouble itself defines
  */
 export function listRepairCommands(
   view: LabView,
@@ -124,12 +125,11 @@ export function listRepairCommands(
   const remedies = hasSpecificRepair ? warningRemedies : listRepairs(view, actions).slice(0, 1);
   const anyNode = view.nodes.find(({ state, auxiliary }) => state === 'running' && auxiliary === undefined)?.name;
   const completeRemedies = remedies.flatMap((remedy): readonly Remedy[] => {
-    // A product command (`type`) that names no node can run on any node.
+    // A remedy of the kind `type` is a command to type in a node. If it names no node, any node will do.
     if (remedy.do === 'type' && anyNode !== undefined) return [{ node: anyNode, ...remedy }];
     // Removing a node reduces the fault tolerance, so a new node has to be added afterwards.
-    return remedy.do === 'remove-member' && view.nodes.some(({ name }) => name === remedy.node)
-      ? [remedy, { do: 'add-member' }]
-      : [remedy];
+    const removesExistingNode = remedy.do === 'remove-member' && view.nodes.some(({ name }) => name === remedy.node);
+    return removesExistingNode ? [remedy, { do: 'add-member' }] : [remedy];
   });
   return [...new Set([...manualRepair, ...completeRemedies.map((remedy) => formatRemedyCommand(view.name, remedy))])];
 }
@@ -137,29 +137,27 @@ export function listRepairCommands(
 /**
  * Returns the symptom that a user of the lab would report, with which a challenge opens. If the challenge has several
  * troubles, pass the one that was staged last.
- * @param before the lab's redundancy before the trouble
  */
 export function buildSymptomReport(
   view: LabView,
   { challenge }: Trouble,
   roles: RoleAssignment,
-  before: LabRedundancy,
+  redundancyBefore: LabRedundancy,
 ): string {
   if (challenge?.report != null) return substituteVariables(challenge.report, roles.values);
-  // The empty list means that no further node is assumed to be lost.
-  const writes = canWrite(view, []);
-  if (!writes.can) return writes.cause === 'split' ? 'Clients see different data.' : 'Writes fail.';
-  return describeLostRedundancy(view, before) === null
+  const writability = canWrite(view, /* further lost nodes */ []);
+  if (!writability.can) return writability.cause === 'split' ? 'Clients see different data.' : 'Writes fail.';
+  return describeLostRedundancy(view, redundancyBefore) === null
     ? 'Writes work, but one of the nodes does not do its job.'
     : 'Writes work, but the cluster has lost some of its redundancy.';
 }
 
 /**
- * Translates a fault step of a trouble's manual repair into the commands that a user would type. A step is a script
- * (`run`), a change of a node's state (`act`), or an action of the recipe (`do`).
+ * Translates a step of a trouble's manual repair into the commands that a user would type. A step is a script (`run`),
+ * a change of a node's state (`act`), or an action of the recipe (`do`).
  */
 function toUserCommands(
-  { name: lab, nodes }: LabView,
+  { name: labName, nodes }: LabView,
   step: FaultStep,
   roles: RoleAssignment,
   actions: Actions,
@@ -177,13 +175,13 @@ function toUserCommands(
       return 'act' in step && step.act !== 'stop' && step.act !== 'pause' && step.act !== 'cut'
         ? [{ do: step.act, nodes: [node] }]
         : [];
-    const isOnNode = actions.some(({ id, on }) => id === step.do && on === 'node');
-    return [{ do: 'action', action: step.do, settings: step.with ?? {}, ...(isOnNode ? { node } : {}) }];
+    const actionNeedsNode = actions.some(({ id, on }) => id === step.do && on === 'node');
+    return [{ do: 'action', action: step.do, settings: step.with ?? {}, ...(actionNeedsNode ? { node } : {}) }];
   };
   return roles
     .nodes(step.on)
     .flatMap(toRemedies)
-    .map((remedy) => formatRemedyCommand(lab, remedy));
+    .map((remedy) => formatRemedyCommand(labName, remedy));
 }
 
 /** Replaces `$name` and `${name}` with these values. Other variables stay as they are. */

@@ -10,33 +10,34 @@ import type { OnCommand } from './shell-commands.ts';
 import { TerminalTypist } from './typist.ts';
 
 /**
- * Backpressure limits on the backlog, the output that waits for the screen.
- * - `high`: the program is paused above this size. Very short lines are the slowest for xterm (6 MB/s with Node 20).
- *   This size holds more of them than the scrollback does, so most can be dropped unseen.
- * - `plain`: replaces `high` for plain text that scrolls. A line can only be dropped once a whole scrollback of newer
- *   lines is waiting, which takes this much if the lines are wide.
- * - `low`: the program is resumed below this size.
- *
- * Larger limits would delay the visible effect of Ctrl-C, which comes after the backlog and after what the engine has
- * buffered (measured: 1.4 MB with Docker 20.10).
+ * Backpressure limits on the backlog, which is the output that waits for the screen. Larger limits would delay the
+ * visible effect of Ctrl-C, which comes after the backlog and after what the engine has buffered (measured: 1.4 MB with
+ * Docker 20.10).
  */
-const backlogLimitsBytes = { high: 1024 * 1024, plain: 2560 * 1024, low: 64 * 1024 } as const;
+const backlogLimitsBytes = {
+  /** Holds more very short lines than the scrollback does. They are the slowest for xterm (6 MB/s with Node 20). */
+  pauseAbove: 1024 * 1024,
+  /** A line is only dropped once a whole scrollback of newer lines is waiting, which takes this much for wide lines. */
+  pauseDroppableAbove: 2560 * 1024,
+  resumeBelow: 64 * 1024,
+} as const;
 
 /**
- * The most bytes that are written to the screen at once. The rest waits until these are processed, since only then is
- * it known how much of it can be dropped.
+ * While more bytes than this are waiting, the screen gets the next piece only after it has processed the last one. Only
+ * then is it known how much of the waiting output can be dropped.
  */
 const maxInFlightBytes = 32 * 1024;
 
 /**
  * Resets what a program may have left on when it was killed: colours, mouse reports, bracketed paste, a hidden cursor.
  */
-const resetModes = '\x1b[0m\x1b[?1000;1002;1003;1005;1006;1015;2004l\x1b[?25h';
+const resetModesSequence = '\x1b[0m\x1b[?1000;1002;1003;1005;1006;1015;2004l\x1b[?25h';
 /** Leaves the alternate screen, which full-screen programs use. */
-const leaveAlternate = '\x1b[?1049l';
+const leaveAlternateScreenSequence = '\x1b[?1049l';
 
 export interface TerminalOptions {
   readonly terminalId: string;
+  /** The name by which the page that opened the terminal finds it again. */
   readonly key: string;
   readonly lab: string;
   readonly node: string;
@@ -48,19 +49,20 @@ export interface TerminalOptions {
 }
 
 /**
- * One terminal on a node: it connects a shell to a screen that any number of pages of the user interface can show. A
- * terminal outlives closed pages and restarts of its node. After a restart, `Terminals` starts a new shell in it with
- * {@link run}.
- * Output waits in a backlog, and goes from there in pieces to the backend's headless screen and to each page's feed
- * (its flow-controlled stream). During a flood, the throttle holds pieces back, and plain text that would scroll out of
- * the scrollback is dropped. If the backlog still grows too large, the shell is paused.
- * The `typist` tracks the shell's commands, and types commands for walkthroughs.
+ * One terminal on a node. It connects a shell to a headless screen in the backend, and to any number of pages of the
+ * user interface. It outlives closed pages and restarts of its node: after a restart, `Terminals` gives it a new shell
+ * with {@link connectShell}.
+ *
+ * The shell's output waits in a backlog. From there it goes in pieces to the screen, and to each page's flow-controlled
+ * stream (its feed). During a flood of output, pieces are held back, and plain text that would scroll out of the
+ * scrollback is dropped. If the backlog still grows too large, the shell is paused.
  */
 export class Terminal {
   readonly terminalId: string;
   readonly key: string;
   readonly lab: string;
   readonly node: string;
+  /** Tracks the shell's commands, and types commands for walkthroughs. */
   readonly typist: TerminalTypist;
   readonly #screen: HeadlessScreen;
   readonly #backlog = new OutputBacklog();
@@ -86,11 +88,11 @@ export class Terminal {
     this.#screen = new HeadlessScreen(options.size);
     this.#screen.onTitle((title) => {
       this.#title = title === '' ? this.node : title;
-      this.#notify();
+      this.#notifyWatchers();
     });
     this.#screen.onReply((reply) => {
-      // The screen replies to the program's terminal queries. An attached page replies too, and the program must not
-      // get two replies.
+      // The screen replies to the program's terminal queries. An attached page replies too, so the screen's reply is
+      // only passed on while no page is attached.
       if (this.#feeds.size === 0) this.#shell?.write(Buffer.from(reply));
     });
   }
@@ -116,15 +118,15 @@ export class Terminal {
   }
 
   /**
-   * Connects a shell to the screen. `onEnd` is called when the shell exits by itself, with null if the connection
-   * broke.
+   * Connects a shell to the screen.
+   * @param onEnd called with the exit code when the shell exits by itself, or with null if the connection broke
    */
   run(shell: AttachedProcess, onEnd: (exitCode: number | null) => void): void {
     this.#shell = shell;
     this.#isPaused = false;
     this.#state = 'open';
     shell.onData((bytes) => {
-      this.#print(bytes);
+      this.#enqueueOutput(bytes);
       if (this.#shell === shell) this.typist.commands.output(bytes);
     });
     shell.onEnd((exitCode) => {
@@ -133,7 +135,7 @@ export class Terminal {
       this.typist.end();
       onEnd(exitCode);
     });
-    this.#notify();
+    this.#notifyWatchers();
   }
 
   /**
@@ -141,14 +143,14 @@ export class Terminal {
    * attribute, because terminals adjust the contrast of colours to keep them readable, but not that of dim text.
    */
   printNotice(line: string): void {
-    const leaveSequence = this.#screen.isAlternate ? leaveAlternate : '';
-    this.#print(Buffer.from(`${leaveSequence}${resetModes}\r\n\x1b[90m${line}\x1b[0m\r\n`));
+    const leaveSequence = this.#screen.isAlternate ? leaveAlternateScreenSequence : '';
+    this.#enqueueOutput(Buffer.from(`${leaveSequence}${resetModesSequence}\r\n\x1b[90m${line}\x1b[0m\r\n`));
   }
 
-  /** Call this when the node is down. The screen stays as it is until {@link run} is called. */
+  /** Call this when the node is down. The screen stays as it is until {@link connectShell} is called. */
   waitForNode(): void {
     this.#state = 'waiting';
-    this.#notify();
+    this.#notifyWatchers();
   }
 
   /** Attaches a page. It gets the current screen, then all further output, without gaps or repetitions. */
@@ -186,7 +188,7 @@ export class Terminal {
     const shell = this.#shell;
     this.#shell = null;
     this.typist.end();
-    this.#notify();
+    this.#notifyWatchers();
     // Send the whole backlog without throttling, and block any further `#flush`.
     this.#isFlushing = true;
     let hasMore = true;
@@ -194,8 +196,8 @@ export class Terminal {
     for (const feed of this.#feeds) feed.finish(error);
     this.#feeds.clear();
     this.#watchers.clear();
-    // A snapshot here is the screen's content, which a newly attached page waits for. Requesting one more closes the
-    // screen only after those pages have got theirs.
+    // Newly attached pages may still be waiting for the screen's content. Requests for it are served in order, so this
+    // last one closes the screen only after them.
     this.#screen.snapshot(() => this.#screen.close());
     await shell?.kill();
   }
@@ -205,7 +207,7 @@ export class Terminal {
     this.#shell?.write(keys);
   }
 
-  #print(bytes: Uint8Array): void {
+  #enqueueOutput(bytes: Uint8Array): void {
     if (this.#state === 'closed') return;
     this.#backlog.push(bytes);
     this.#throttle.recordArrival();
@@ -221,7 +223,7 @@ export class Terminal {
     const canScreenTakeMore = () => this.#screen.pendingBytes === 0 || this.#waitingBytes <= maxInFlightBytes;
     while (!this.#isAnyFeedLagging && canScreenTakeMore()) {
       this.#backlog.dropOld(this.#screen.capacityInLines);
-      if (this.#isFlooded) break;
+      if (this.#shouldHoldBackOutput) break;
       const hasSentPiece = this.#flushPiece();
       if (!hasSentPiece) break;
     }
@@ -243,8 +245,8 @@ export class Terminal {
     return this.#backlog.bytes + this.#screen.pendingBytes;
   }
 
-  /** Whether the next piece should be held back, because output is flooding and that piece may be dropped soon. */
-  get #isFlooded(): boolean {
+  /** Whether output is flooding and the next piece may be dropped soon, so that it is not worth sending yet. */
+  get #shouldHoldBackOutput(): boolean {
     return this.#throttle.isThrottling && !this.#isPaused && this.#canDropOldOutput;
   }
 
@@ -259,9 +261,11 @@ export class Terminal {
   /** Pauses the program while too much output waits. */
   #pauseIfNeeded(): void {
     if (!this.#shell) return;
-    const high = this.#canDropOldOutput ? backlogLimitsBytes.plain : backlogLimitsBytes.high;
-    // Once paused, the program stays paused until the backlog has shrunk to the low limit.
-    const limitBytes = this.#isPaused ? backlogLimitsBytes.low : high;
+    const pauseLimitBytes = this.#canDropOldOutput
+      ? backlogLimitsBytes.pauseDroppableAbove
+      : backlogLimitsBytes.pauseAbove;
+    // Once paused, the program stays paused until the backlog has shrunk much further.
+    const limitBytes = this.#isPaused ? backlogLimitsBytes.resumeBelow : pauseLimitBytes;
     const shouldPause = this.#backlog.bytes > limitBytes;
     if (shouldPause === this.#isPaused) return;
     this.#isPaused = shouldPause;
@@ -269,7 +273,7 @@ export class Terminal {
     else this.#shell.resume();
   }
 
-  #notify(): void {
+  #notifyWatchers(): void {
     for (const watcher of this.#watchers) watcher(this.info);
   }
 }

@@ -19,10 +19,11 @@ export interface LxdSettings {
   /** The value of `cluster.offline_threshold`, in seconds. */
   readonly offlineThreshold: number;
   /**
-   * The bootstrap preseed and, in `join`, the join preseed, with their placeholders. Each is the user's own or the
-   * default from LXD's documentation.
+   * The preseed of the first node, with its placeholders. It is the user's own, or the default from LXD's
+   * documentation.
    */
   readonly bootstrap: string;
+  /** The preseed of the other nodes, which is also the user's own or the default. */
   readonly join: string;
 }
 
@@ -35,14 +36,15 @@ export const defaultOfflineThresholdSeconds = Number(clusterDefaults['cluster.of
  */
 export function readLxdSettings(dialect: LxdDialect, request: LabRequest): LxdSettings {
   const { form, instances, separate, offlineThreshold } = request.settings;
-  const join: JoinMethod = request.settings['join'] === 'password' ? 'password' : 'token';
+  const joinMethod: JoinMethod = request.settings['join'] === 'password' ? 'password' : 'token';
   return {
     form: form !== false,
     instances: instances === true,
     separate: separate === true,
     offlineThreshold: Number(offlineThreshold ?? defaultOfflineThresholdSeconds),
-    bootstrap: findCustomPreseed(request, 'bootstrapPreseed') ?? bootstrapTemplate(dialect, join, separate === true),
-    join: findCustomPreseed(request, 'joinPreseed') ?? joinTemplate(join),
+    bootstrap:
+      findCustomPreseed(request, 'bootstrapPreseed') ?? bootstrapTemplate(dialect, joinMethod, separate === true),
+    join: findCustomPreseed(request, 'joinPreseed') ?? joinTemplate(joinMethod),
   };
 }
 
@@ -64,16 +66,16 @@ export function checkLxdSettings(dialect: LxdDialect, request: LabRequest): void
     if (text !== null)
       for (const error of checkPreseed(key, text, { dialect, separate, instances })) errors.add(fromWireError(error));
   }
-  // `attempt` collects the error that the check throws, and `throwIfAny` throws all collected errors together.
+  // Runs the check, and adds what it throws to `errors`.
   if (errors.all.length === 0) errors.attempt(() => checkPassword(bootstrap, join), undefined);
   errors.throwIfAny();
 }
 
 /** Checks that nodes which join with a password use the one that the first node sets. */
-function checkPassword(bootstrap: string, join: string): void {
-  const joinPassword = /^\s*cluster_password:\s*["']?([^"'\s]+)/m.exec(join)?.[1];
-  const trustPassword = /^\s*core\.trust_password:\s*["']?([^"'\s]+)/m.exec(bootstrap)?.[1];
-  if (joinPassword === undefined || usesPlaceholder(join, 'TOKEN') || joinPassword === trustPassword) return;
+function checkPassword(bootstrapPreseed: string, joinPreseed: string): void {
+  const joinPassword = /^\s*cluster_password:\s*["']?([^"'\s]+)/m.exec(joinPreseed)?.[1];
+  const trustPassword = /^\s*core\.trust_password:\s*["']?([^"'\s]+)/m.exec(bootstrapPreseed)?.[1];
+  if (joinPassword === undefined || usesPlaceholder(joinPreseed, 'TOKEN') || joinPassword === trustPassword) return;
   throw new LabError('input/invalid', 'The first node does not set the password with which the others join.', {
     field: 'settings.joinPreseed',
     fix: `Write \`core.trust_password: ${joinPassword}\` below \`config\` of the bootstrap preseed, or join with $TOKEN.`,

@@ -5,46 +5,55 @@ import type { NodeCommand, Step } from '../../core/steps/step.ts';
 import { asPostgres, buildPrimaryConninfo, postgresConfigFolder } from './commands.ts';
 import { getPostgresHost } from './server-state.ts';
 
-/** Captures the primary's configuration files. They are treated as a secret, because they can contain passwords. */
-const settingsCapture = { name: 'settings', secret: true, hasUnknownFormat: true } as const;
+/**
+ * Holds the primary's configuration files between two steps. They are treated as a secret, because they can contain
+ * passwords.
+ */
+const configFilesCapture = { name: 'settings', secret: true, hasUnknownFormat: true } as const;
 
-const bash = (node: string, script: string) => asPostgres(node, 'bash', '-eo', 'pipefail', '-c', script);
+const bashAsPostgres = (node: string, script: string) => asPostgres(node, 'bash', '-eo', 'pipefail', '-c', script);
 
 /**
  * Returns the step that captures the primary's configuration files for a new standby. Debian keeps them outside the
- * data directory, so `pg_basebackup` only copies the settings of `ALTER SYSTEM`.
+ * data directory, so `pg_basebackup` only copies what `ALTER SYSTEM` has set.
  */
 export const readSettingsStep = (primary: string): Step =>
   commandsStep('settings', `Read the settings on ${primary}`, [
     [
       {
-        ...bash(primary, `tar -C ${postgresConfigFolder} --ignore-failed-read -cz . | base64 -w0`),
-        capture: settingsCapture,
+        ...bashAsPostgres(primary, `tar -C ${postgresConfigFolder} --ignore-failed-read -cz . | base64 -w0`),
+        capture: configFilesCapture,
       },
     ],
   ]);
 
 /**
- * Builds the commands that give a node the files which {@link readSettingsStep} has captured, with the node's own name
- * and address.
+ * Builds the commands that give a node the files which {@link readConfigFilesStep} has captured, with the node's own
+ * name and address.
  */
 export function adoptSettings(lab: LabContext, primary: string, node: string): readonly NodeCommand[] {
   // Sets `cluster_name` to the node's name, and replaces the primary's address in `listen_addresses` with the node's.
   const sedScript = `/^ *cluster_name/s/=.*/= '${node}'/; /^ *listen_addresses/s/\\b${getPostgresHost(lab, primary)}\\b/${getPostgresHost(lab, node)}/`;
   return [
-    { ...bash(node, `base64 -d | tar -C ${postgresConfigFolder} -xzp`), stdin: [{ captured: settingsCapture.name }] },
-    bash(node, `sed -i "${sedScript}" ${postgresConfigFolder}/postgresql.conf ${postgresConfigFolder}/conf.d/*.conf`),
-    // The extracted files belong to postgres, even those that were root's, so root can only edit them through the
-    // group.
-    bash(node, `chmod g+w ${postgresConfigFolder}/*.conf ${postgresConfigFolder}/conf.d/*.conf`),
+    {
+      ...bashAsPostgres(node, `base64 -d | tar -C ${postgresConfigFolder} -xzp`),
+      stdin: [{ captured: configFilesCapture.name }],
+    },
+    bashAsPostgres(
+      node,
+      `sed -i "${sedScript}" ${postgresConfigFolder}/postgresql.conf ${postgresConfigFolder}/conf.d/*.conf`,
+    ),
+    // The extracted files belong to postgres, even those that root owned on the primary. Group write permission lets
+    // root edit them still.
+    bashAsPostgres(node, `chmod g+w ${postgresConfigFolder}/*.conf ${postgresConfigFolder}/conf.d/*.conf`),
   ];
 }
 
 /**
- * A script that fails if the primary's configuration files have lower limits than its running server. A new standby
- * starts from those files, and refuses to start with lower limits than its primary.
+ * A script that fails if a limit such as `max_connections` is lower in the primary's configuration files than in its
+ * running server. A new standby starts from those files, and refuses to start with a lower limit than its primary has.
  */
-const checkSettingsFiles = `for name in max_connections max_prepared_transactions max_locks_per_transaction max_wal_senders max_worker_processes; do
+const checkLimitsScript = `for name in max_connections max_prepared_transactions max_locks_per_transaction max_wal_senders max_worker_processes; do
   stored=$(/usr/lib/postgresql/17/bin/postgres -D ${postgresConfigFolder} -C $name)
   running=$(psql -XAtc "SHOW $name")
   [ "$stored" -ge "$running" ] || { echo "$name is $stored in the settings, but $running until the primary restarts."; exit 1; }
@@ -52,11 +61,11 @@ done`;
 
 /**
  * Returns the step that checks on the primary what `pg_basebackup` will need for a new standby: a rule in pg_hba.conf,
- * two free WAL senders, suitable settings, and the password.
+ * two free WAL senders, high enough limits, and the password.
  */
 export function checkBaseBackupStep(lab: LabContext, primary: string, node: string): Step {
   const address = `'${getPostgresHost(lab, node)}'::inet`;
-  // Returns one sentence for each obstacle. A rule without a netmask, such as `samenet`, is assumed to match.
+  // The query returns one sentence for each obstacle. A rule without a netmask, such as `samenet`, is assumed to match.
   const obstaclesQuery = `SELECT 'pg_hba.conf does not let ${node} replicate.' WHERE NOT EXISTS (
   SELECT FROM pg_hba_file_rules WHERE type <> 'local' AND 'replication' = ANY (database) AND auth_method <> 'reject'
   AND CASE WHEN netmask IS NULL THEN true WHEN family(netmask::inet) = 4 THEN ${address} & netmask::inet = address::inet & netmask::inet END)
@@ -65,16 +74,16 @@ UNION ALL SELECT 'max_wal_senders leaves fewer than two free connections.' FROM 
   // Test the password by logging in from the primary. A pg_hba.conf error is ignored, because the rule for standbys
   // need not cover the primary's own address.
   const loginScript = `said=$(psql -Xw '${buildPrimaryConninfo(getPostgresHost(lab, primary))} replication=true' -c IDENTIFY_SYSTEM 2>&1) || [[ $said == *pg_hba.conf* ]] || { echo "$said"; exit 1; }`;
-  const checkLogin = bash(primary, loginScript);
+  const checkLogin = bashAsPostgres(primary, loginScript);
   // Fails if the query prints anything.
   const checkObstacles = {
-    ...bash(primary, 'said=$(psql -XAt -v ON_ERROR_STOP=1); echo "$said"; [ -z "$said" ]'),
+    ...bashAsPostgres(primary, 'said=$(psql -XAt -v ON_ERROR_STOP=1); echo "$said"; [ -z "$said" ]'),
     stdin: [obstaclesQuery],
   };
   return commandsStep(
     'check',
     `Check that ${node} can copy the database`,
-    [[checkObstacles, bash(primary, checkSettingsFiles), checkLogin]],
+    [[checkObstacles, bashAsPostgres(primary, checkLimitsScript), checkLogin]],
     {
       isCheck: true,
       explainFailure: (output, command, timedOut) =>

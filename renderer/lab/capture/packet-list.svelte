@@ -18,33 +18,45 @@
   const columns = ['number', 'time', 'from', 'to', 'service', 'bytes', 'text'] as const;
   const lab = getLab();
   const page = new LatestResponse<{ readonly rows: readonly PacketRow[]; readonly total: number }>();
-  let follows = $state(true);
-  let top = $state(0);
-  let height = $state(0);
+  let isFollowingEnd = $state(true);
+  let scrollTopPx = $state(0);
+  let viewportHeightPx = $state(0);
 
-  const rowCount = $derived(Math.min(500, Math.ceil(height / rowHeightPx) + 2 * overscanRows));
+  const packetCount = $derived(capture.packets);
+  const rowsPerPage = $derived(Math.min(500, Math.ceil(viewportHeightPx / rowHeightPx) + 2 * overscanRows));
   const firstRowIndex = $derived(
-    Math.max(0, follows ? capture.packets - rowCount : Math.floor(top / rowHeightPx) - overscanRows),
+    Math.max(0, isFollowingEnd ? packetCount - rowsPerPage : Math.floor(scrollTopPx / rowHeightPx) - overscanRows),
   );
+
   $effect(() => {
-    const input = { id: capture.id, from: firstRowIndex, count: Math.min(rowCount, capture.packets - firstRowIndex) };
+    const request = {
+      id: capture.id,
+      from: firstRowIndex,
+      count: Math.min(rowsPerPage, capture.packets - firstRowIndex),
+    };
     const total = capture.packets;
-    if (input.count > 0) page.submit(async () => ({ rows: await lab.client.call('capture.packets', input), total }));
+    if (request.count > 0)
+      page.submit(async () => ({ rows: await lab.client.call('capture.packets', request), total }));
   });
   // Take the total from the fetched page, so that the list grows together with its rows and its end is never blank.
   const { rows, total } = $derived(page.value ?? { rows: [], total: 0 });
-  const nameWidthChars = $derived(
+  const longestEndpointChars = $derived(
     Math.max(7, ...capture.conversations.flatMap((one) => [one.from.length, one.to.length])),
   );
 </script>
 
 {#if page.error !== null}<p class="error c-danger">{page.error}</p>{/if}
-<FollowEnd name={words.views.packets} bind:follows bind:top bind:height>
+<FollowEnd
+  name={words.views.packets}
+  bind:follows={isFollowingEnd}
+  bind:top={scrollTopPx}
+  bind:height={viewportHeightPx}
+>
   <div
     role="table"
     aria-label={words.views.packets}
     aria-rowcount={total + 1}
-    style="--name:{Math.min(nameWidthChars, 15)}ch"
+    style="--name:{Math.min(longestEndpointChars, 15)}ch"
   >
     <div class="line head" role="row" aria-rowindex={1}>
       {#each columns as column (column)}<span role="columnheader" class={column}>{words.columns[column]}</span>{/each}

@@ -3,12 +3,13 @@ import type { LogLevel } from '../../../shared/model/logs.ts';
 import type { Quote } from '../../../shared/model/quote.ts';
 
 /**
- * The filters of the dock's Logs tab. Other parts of the lab screen use it to open the tab at a node or at a quoted
- * error.
+ * The state of the dock's Logs tab, with its filters. Other parts of the lab screen use it to open the tab at a node,
+ * or at an error that a warning quotes.
  */
 export class LogsState {
-  /** The node whose lines are shown, or null for all nodes. Likewise for `file`. */
+  /** The node whose lines are shown, or null for all nodes. */
   node = $state<string | null>(null);
+  /** The log file whose lines are shown, or null for all files. */
   file = $state<string | null>(null);
   level = $state<LogLevel>('debug');
   text = $state('');

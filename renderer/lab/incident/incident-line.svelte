@@ -10,7 +10,7 @@
 </script>
 
 <!-- The folded incident card as a single line on the canvas, used when there is no column of cards beside it. -->
-<section data-region="incident" aria-label={labWords.incident.name}><IncidentHead {incident} isLine /></section>
+<section data-region="incident" aria-label={labWords.incident.name}><IncidentHead {incident} isSingleLine /></section>
 
 <style>
   section {

@@ -3,31 +3,31 @@
   import { labWords } from '../words.ts';
   import type { RecorderWindow } from './window.svelte.ts';
 
-  /**
-   * The flight recorder's lanes (the rows of its timeline) for a drill: a tick for each write of its canary, and for
-   * each ping.
-   */
+  /** The flight recorder's lanes for a drill. They have a tick for each write of the canary, and for each ping. */
   interface Props {
-    view: RecorderWindow;
+    timeWindow: RecorderWindow;
     drill: DrillView;
   }
-  let { view, drill }: Props = $props();
+  let { timeWindow, drill }: Props = $props();
 
   /** The lane of the writes, then that of the pings if the drill sends any. */
   const lanes = $derived.by(() => {
     const { at: faultAt, writes, canary, path: pings } = drill;
-    const listVisible = (ticks: readonly DrillSample[]) =>
-      ticks.flatMap(({ ms, ok }) => {
-        if (faultAt === null || ok === null || faultAt + ms < view.from || faultAt + ms > view.to) return [];
-        return [{ at: faultAt + ms, ok }];
+    const listVisibleTicks = (samples: readonly DrillSample[]) =>
+      samples.flatMap(({ ms: msAfterFault, ok }) => {
+        const isUnanswered = ok === null;
+        if (faultAt === null || isUnanswered) return [];
+        const sentAt = faultAt + msAfterFault;
+        if (sentAt < timeWindow.from || sentAt > timeWindow.to) return [];
+        return [{ sentAt, ok }];
       });
     const writeLane = {
       title: labWords.drill.ticksLabel(writes.acknowledged, writes.failed),
-      ticks: listVisible(canary.ticks),
+      ticks: listVisibleTicks(canary.ticks),
     };
     if (pings === null) return [writeLane];
     const { from, to, answered, sent } = pings;
-    return [writeLane, { title: labWords.drill.pings(from, to, answered, sent), ticks: listVisible(pings.ticks) }];
+    return [writeLane, { title: labWords.drill.pings(from, to, answered, sent), ticks: listVisibleTicks(pings.ticks) }];
   });
 </script>
 
@@ -35,7 +35,7 @@
   <div class="track" title={lane.title}>
     {#each lane.ticks as tick, index (index)}<i
         class={tick.ok ? 'tick' : 'tick bad'}
-        style="left:{view.toPercent(tick.at)}"
+        style="left:{timeWindow.toPercent(tick.sentAt)}"
       ></i>{/each}
   </div>
 {/each}

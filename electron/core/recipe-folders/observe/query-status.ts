@@ -14,11 +14,13 @@ export interface StatusFailure {
   readonly isInvalid?: true;
   /** The line of the script's stderr that best explains the failure. Can be empty. */
   readonly error: string;
-  /** Set if the script exited with a code other than 0, so that `error` says why. */
+  /** Set if the script exited with a code other than 0. */
   readonly hasExited?: true;
   /** Set if the script timed out. */
   readonly hasTimedOut?: true;
-  /** Set if `error` matches one of the recipe's `causes`, which shows that the server did respond. */
+  /**
+   * Set if the line from stderr matches one of the recipe's known `causes`, which shows that the server did respond.
+   */
   readonly isRefusal?: true;
 }
 
@@ -38,14 +40,14 @@ export type StatusResponse = ({ readonly status: StatusLine } | { readonly failu
 export async function queryStatus(shell: StatusShell, timeoutFactor: number): Promise<StatusResponse> {
   const timeoutMs = statusTimeoutMs * timeoutFactor;
   const { end, stdout, stderr, isMarked } = await shell.run(timeoutMs);
-  const failure = (problem: string) => ({ problem, error: sanitiseScriptText(findCauseLine(stderr)) });
-  // `end` is the script's exit code, or the reason why it was killed.
+  const buildFailure = (problem: string) => ({ problem, error: sanitiseScriptText(findCauseLine(stderr)) });
+  // The outcome is the script's exit code, or the reason why it was killed.
   if (end === 'flood') return { failure: { problem: 'printed more than 64 KiB', error: '' }, isMarked };
   if (end === 'late')
-    return { failure: { ...failure(`did not end within ${timeoutMs / 1000} s`), hasTimedOut: true }, isMarked };
-  if (end !== 0) return { failure: { ...failure(`ended with exit code ${end}`), hasExited: true }, isMarked };
+    return { failure: { ...buildFailure(`did not end within ${timeoutMs / 1000} s`), hasTimedOut: true }, isMarked };
+  if (end !== 0) return { failure: { ...buildFailure(`ended with exit code ${end}`), hasExited: true }, isMarked };
   const parsed = parseStatusLine(stdout);
   return 'status' in parsed
     ? { status: parsed.status, isMarked }
-    : { failure: { ...failure(parsed.problem), ...parsed }, isMarked };
+    : { failure: { ...buildFailure(parsed.problem), ...parsed }, isMarked };
 }

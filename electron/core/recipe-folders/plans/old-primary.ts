@@ -13,50 +13,51 @@ import { findMainDatabaseView } from './members.ts';
 import { withWritesHeld } from './hold-writes.ts';
 
 /**
- * Plans an action with `repairs: old primary`, which makes a former primary follow the new one.
- * Usually the plan is the guard and the action's steps, with the node's writes blocked meanwhile. With manual failover,
- * a node that is down gets an isolated start instead, so that no client can write to it:
+ * Plans an action with `repairs: old primary`, which makes a former primary follow the new one. Usually the plan is the
+ * guard and the action's steps, with the node's writes blocked meanwhile. With manual failover, a node that is down
+ * gets an isolated start instead, so that no client can write to it:
  * 1. Start the node and its server, disconnected from the network.
  * 2. Run the guard and the action's steps.
  * 3. Wait until the node is no longer a primary, and reconnect it.
- * @param planFor returns the action's own steps, and the guard that precedes them
+ * @param planAction returns the action's own steps, and the guard that precedes them
  */
 export function planOldPrimaryRejoin(
-  file: RecipeFile,
+  recipeFile: RecipeFile,
   request: ActionRequest,
-  planFor: (request: ActionRequest) => { readonly guard: readonly GuardStep[]; readonly steps: readonly Step[] },
+  planAction: (request: ActionRequest) => { readonly guard: readonly GuardStep[]; readonly steps: readonly Step[] },
 ): readonly Step[] {
   const view = requireView(request);
   const node = request.node ?? '';
-  const { promote, service } = getMainDatabase(file);
-  const isStopped = service !== null && findReplica(findMainDatabaseView(file, view), node)?.kind === 'stopped';
-  // The steps that start the node while it is disconnected (`wake`), and that reconnect it. Null if the node is
-  // not down, cannot return as a primary, or has a failover manager (`promote` is null).
-  const isolatedStart =
-    promote === null
-      ? null
-      : planIsolatedRestart({ ...request, node }, [findMainDatabaseView(file, view)], { isDown: isStopped });
-  const runningRequest = isolatedStart === null ? request : { ...request, view: predictViewAfterStart(view, node) };
-  const { guard, steps } = planFor(runningRequest);
-  if (isolatedStart === null) return withWritesHeld(file, runningRequest, [...guard, ...steps]);
-  const waitUntil = (id: string, title: string, isMet: (current: LabView) => boolean): StepOf<'wait'> => ({
+  const { promote, service } = getMainDatabase(recipeFile);
+  const hasManualFailover = promote !== null;
+  const isServiceStopped =
+    service !== null && findReplica(findMainDatabaseView(recipeFile, view), node)?.kind === 'stopped';
+  // Has the steps that start the node while it is disconnected, and that reconnect it. Also null if the node is not
+  // down, or cannot return as a primary.
+  const isolatedStart = hasManualFailover
+    ? planIsolatedRestart({ ...request, node }, [findMainDatabaseView(recipeFile, view)], { isDown: isServiceStopped })
+    : null;
+  const requestAfterStart = isolatedStart === null ? request : { ...request, view: predictViewAfterStart(view, node) };
+  const { guard, steps } = planAction(requestAfterStart);
+  if (isolatedStart === null) return withWritesHeld(recipeFile, requestAfterStart, [...guard, ...steps]);
+  const buildWaitStep = (id: string, title: string, isMet: (latestView: LabView) => boolean): StepOf<'wait'> => ({
     kind: 'wait',
     id,
     title,
     timeout: 60_000,
-    unmet: (current) => {
-      const replica = findReplica(findMainDatabaseView(file, current), node);
-      return isMet(current) ? null : `${node}: ${replica?.status ?? replica?.role ?? 'no response yet'}`;
+    unmet: (latestView) => {
+      const replica = findReplica(findMainDatabaseView(recipeFile, latestView), node);
+      return isMet(latestView) ? null : `${node}: ${replica?.status ?? replica?.role ?? 'no response yet'}`;
     },
     script: [],
   });
   // The role of a node that was never seen running is known only once it has started. If it turns out to follow the
   // primary, it has no writes of its own, so the guard is skipped.
   let isFollower = false;
-  // Called with the view in which the server first responds, as `describeResult` of that wait. Sets `isFollower`, and
-  // returns the role as the result of the wait.
-  const recordRole = (current: LabView) => {
-    const mainDatabase = findMainDatabaseView(file, current);
+  // Sets `isFollower` from the view in which the server first responds. The returned role is shown as the step's
+  // result.
+  const recordRole = (latestView: LabView) => {
+    const mainDatabase = findMainDatabaseView(recipeFile, latestView);
     const replica = findReplica(mainDatabase, node);
     isFollower =
       mainDatabase !== undefined &&
@@ -64,13 +65,13 @@ export function planOldPrimaryRejoin(
       getTally(mainDatabase).leaders.includes(replica.sync?.node ?? '');
     return replica?.role ?? '';
   };
-  const unlessFollower = (step: GuardStep): GuardStep => ({
+  const skipIfFollower = (step: GuardStep): GuardStep => ({
     ...step,
     run: async (operator, task) => (isFollower ? `${node} was not a primary.` : step.run(operator, task)),
   });
   return [
     ...isolatedStart.wake,
-    ...(isStopped
+    ...(isServiceStopped
       ? [
           commandsStep('service', `Start ${service}`, [[on(node, 'systemctl', 'start', service)]], {
             undo: [on(node, 'systemctl', 'stop', service)],
@@ -79,24 +80,24 @@ export function planOldPrimaryRejoin(
         ]
       : []),
     {
-      ...waitUntil('awake', `Wait until the server of ${node} responds`, (current) =>
-        respondsWithRole(findMainDatabaseView(file, current), node),
+      ...buildWaitStep('awake', `Wait until the server of ${node} responds`, (latestView) =>
+        respondsWithRole(findMainDatabaseView(recipeFile, latestView), node),
       ),
       describeResult: recordRole,
     },
-    ...withWritesHeld(file, runningRequest, [...guard.map(unlessFollower), ...steps]),
-    waitUntil(
+    ...withWritesHeld(recipeFile, requestAfterStart, [...guard.map(skipIfFollower), ...steps]),
+    buildWaitStep(
       'demoted',
       `Wait until ${node} accepts no writes`,
-      (current) => findReplica(findMainDatabaseView(file, current), node)?.leads === false,
+      (latestView) => findReplica(findMainDatabaseView(recipeFile, latestView), node)?.leads === false,
     ),
     isolatedStart.reconnect,
   ];
 }
 
 /**
- * Predicts the lab's view once the node is running but cut, for planning the steps after its start. As the worst case,
- * its servers are assumed to be primaries.
+ * Predicts the lab's view once the node is running but cut, for planning the steps after its start. In databases
+ * without elections, it assumes the worst case: that the node's server is a primary.
  */
 function predictViewAfterStart(view: LabView, node: string): LabView {
   const cutPrimaryFields = { kind: 'active', answers: true, leads: true, cut: true } as const;

@@ -8,12 +8,15 @@ import { withLoadLock, type DataServer, type RecipeData } from './data.ts';
 import { createProgressListener, parseDataDescription } from './description.ts';
 
 /**
- * The bash scripts with which a recipe saves and loads data. They run on the server that accepts writes, get the user's
- * files as arguments (the first one also as `$file`), and share the folder `$work`. They print the lines that
- * {@link parseDataDescription} parses.
+ * The bash scripts with which a recipe saves and loads data. They run on the server that accepts writes, and share the
+ * folder `$work`. They get the user's files as arguments, and a copy of the first one as `$file`. They print the lines
+ * that {@link parseDataDescription} parses.
  */
 export interface DataScripts extends Pick<RecipeData, 'database' | 'accepts' | 'switchOver'>, WorkspaceSetup {
-  /** Saves the database to `$file`. Unless the script prints a `format` line, `check` describes that file. */
+  /**
+   * Saves the database to `$file`. If the script prints no `format` line, the script `check` is run to describe the
+   * file.
+   */
   readonly save: string;
   /** Describes the files, or fails with the reason why they cannot be loaded. */
   readonly check: string;
@@ -31,23 +34,23 @@ export interface DataScripts extends Pick<RecipeData, 'database' | 'accepts' | '
 export interface ScriptCall {
   readonly script: 'save' | 'check' | 'prepare' | 'load';
   /**
-   * A shell expression for the file that the script gets as `$file` and as its only argument. By default, it gets the
-   * user's files.
+   * A shell expression for the file that the script gets as `$file` and as its only argument. If unset, the script gets
+   * the user's files.
    */
   readonly input?: string;
   readonly environment?: Readonly<Record<string, string>>;
 }
 
 /**
- * Returns the path of a script's `$file`, which is where `save` writes. Each script has a folder of its own for it,
- * since it may put other files beside it.
+ * Returns the path of a script's `$file`. Each script has its own folder for that file, since it may create other files
+ * beside it.
  */
-export const getScriptFilePath = ({ workspace }: DataServer, script: ScriptCall['script']): string =>
-  `${workspace.folder}/own/${script}/file`;
+export const getScriptFilePath = ({ workspace }: DataServer, scriptName: ScriptCall['script']): string =>
+  `${workspace.folder}/own/${scriptName}/file`;
 
 /** Whether the text of a script has `$name` or `${name}`. */
-export const readsVariable = (script: string, name: 'file' | 'work'): boolean =>
-  new RegExp(String.raw`\$\{?${name}\b`).test(script);
+export const readsVariable = (scriptText: string, name: 'file' | 'work'): boolean =>
+  new RegExp(String.raw`\$\{?${name}\b`).test(scriptText);
 
 /**
  * Runs a script and shows its progress. A non-zero exit code is returned, not thrown.
@@ -55,14 +58,14 @@ export const readsVariable = (script: string, name: 'file' | 'work'): boolean =>
  */
 export function attemptScript(scripts: DataScripts, server: DataServer, call: ScriptCall): Promise<NodeCommandResult> {
   const { workspace, operator, lab, note } = server;
-  const text = scripts[call.script] ?? '';
+  const scriptText = scripts[call.script] ?? '';
   // Only pass the variables that the script mentions.
-  const variables = Object.entries(scripts.variables?.(lab) ?? {}).filter(([name]) => text.includes(name));
+  const variables = Object.entries(scripts.variables?.(lab) ?? {}).filter(([name]) => scriptText.includes(name));
   const isLoad = call.script === 'load';
-  const script = [...buildPreamble(scripts, server, call), text].join('\n');
+  const fullText = [...buildPreamble(scripts, server, call), scriptText].join('\n');
   // In the mode `complete`, a load keeps running even if Quorate is killed.
   const command = {
-    ...on(workspace.node, ...workspace.scriptCommand(isLoad ? 'complete' : 'run', script)),
+    ...on(workspace.node, ...workspace.scriptCommand(isLoad ? 'complete' : 'run', fullText)),
     environment: { ...Object.fromEntries(variables), ...call.environment },
   };
   return operator.attempt(isLoad ? withLoadLock(command) : command, createProgressListener(note));
@@ -83,14 +86,14 @@ export function requireSuccess(result: NodeCommandResult, failurePrefix: string,
 }
 
 /**
- * Returns the shell lines that set a script's arguments and provide `$file` as a copy, which the script may change. The
- * copy is skipped for a script that only reads its arguments, since the files can be large.
+ * Returns the shell lines that set a script's arguments, and copy the first argument to `$file`, so that the script may
+ * change it. The copy is skipped if it is not needed, since the files can be large.
  */
 function buildPreamble(scripts: DataScripts, server: DataServer, { script, input }: ScriptCall): readonly string[] {
   const setArguments = input === undefined ? [] : [`set -- ${input}`];
   const declareFile = `export file=${getScriptFilePath(server, script)}; mkdir "\${file%/*}"`;
   if (script === 'save') return [declareFile];
-  // A recipe that accepts no extra features (`accepts`) always gets `$file`.
-  const needsFile = scripts.accepts.length === 0 || readsVariable(scripts[script] ?? '', 'file');
+  const acceptsOnlyOneFile = scripts.accepts.length === 0;
+  const needsFile = acceptsOnlyOneFile || readsVariable(scripts[script] ?? '', 'file');
   return needsFile ? [...setArguments, `${declareFile}; cp -r "$1" "$file"`] : setArguments;
 }

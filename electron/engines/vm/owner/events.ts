@@ -13,19 +13,19 @@ export interface OwnerEvent {
  * client.
  */
 export class OwnerEventStream {
-  readonly #followers = new Set<ServerResponse>();
+  readonly #subscribers = new Set<ServerResponse>();
 
   follow(response: ServerResponse): void {
     response.writeHead(200, { 'content-type': 'application/json' });
     response.flushHeaders();
-    this.#followers.add(response);
-    response.on('close', () => this.#followers.delete(response));
+    this.#subscribers.add(response);
+    response.on('close', () => this.#subscribers.delete(response));
   }
 
   send({ type, action, id, attributes }: OwnerEvent): void {
     const now = Date.now();
     const event = { Type: type, Action: action, Actor: { ID: id, Attributes: attributes } };
     const line = `${JSON.stringify({ ...event, time: Math.floor(now / 1000), timeNano: now * 1e6 })}\n`;
-    for (const follower of this.#followers) follower.write(line);
+    for (const follower of this.#subscribers) follower.write(line);
   }
 }

@@ -19,11 +19,12 @@ export async function readMachineJson<T>(path: string): Promise<T | null> {
 }
 
 /**
- * Removes a folder without a metadata file, which a killed process has left behind. A folder can also lack its metadata
- * because the file was corrupt and has been moved aside. Such a folder is kept, with its disks.
+ * Removes a folder that a killed process has left without a metadata file. A folder whose metadata file was corrupt,
+ * and has been moved aside, is kept with its disks.
  */
 export async function removeUnfinishedFolder(folder: string): Promise<void> {
-  if ((await listDamagedFiles(folder)).length === 0) await rm(folder, { recursive: true });
+  const hadCorruptMetadata = (await listDamagedFiles(folder)).length > 0;
+  if (!hadCorruptMetadata) await rm(folder, { recursive: true });
 }
 
 /** Checks whether a path exists. */

@@ -11,14 +11,15 @@ export interface StoredNode {
   readonly id: string;
   readonly name: string;
   readonly hostname: string;
-  /** Other hosts, as `NAME:ADDRESS`. */
+  /** The addresses of other hosts, as `NAME:ADDRESS`. */
   readonly hosts?: readonly string[];
-  /** ISO 8601 */
+  /** When the node was created, in ISO 8601. */
   readonly created: string;
   readonly image: string;
   readonly labels: Readonly<Record<string, string>>;
   /** The environment of the image and of the node, as `NAME=VALUE`. */
   readonly environment: readonly string[];
+  /** The working directory of the main program. */
   readonly directory: string;
   /** The main program with its arguments. */
   readonly command: readonly string[];
@@ -28,8 +29,9 @@ export interface StoredNode {
   /** The networks from which the node is disconnected. */
   readonly cut: readonly string[];
   readonly volumes: readonly { readonly name: string; readonly path: string }[];
-  /** ISO 8601; null if it never ran. */
+  /** When the node last started, in ISO 8601; null if it never ran. */
   readonly started: string | null;
+  /** When the node last stopped, in ISO 8601. */
   readonly finished: string | null;
   /** The last exit code; null if the node is running or has never run. */
   readonly exitCode: number | null;
@@ -38,12 +40,12 @@ export interface StoredNode {
 }
 
 export interface MachineHardware {
-  /** E.g. `pc-q35-7.2`. */
+  /** QEMU's machine type, e.g. `pc-q35-7.2`. */
   readonly machine: string;
   readonly cpu: string;
-  /** Uses an HPET timer and a minimal firmware, which boot faster. */
+  /** Whether the machine has an HPET timer and a minimal firmware, with which it boots faster. */
   readonly quickStart?: true;
-  /** Gives free memory back to the host, so that snapshots do not contain it. */
+  /** Whether the machine gives free memory back to the host, so that snapshots do not contain that memory. */
   readonly returnsMemory?: true;
 }
 

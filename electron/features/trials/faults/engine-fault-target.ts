@@ -8,15 +8,14 @@ import type { BreakableLab } from './trial-faults.ts';
 import type { FaultTimeline } from './fault-timeline.ts';
 
 /**
- * Returns the adapter through which a trial injects faults with the lab's engine. `putLinks` replaces all link faults.
- * `node` returns a node's state, and `act` for an action such as `kill`, or null if the node does not exist. Each
- * change is recorded in the timeline. A cancellation never stops a fault halfway.
+ * Returns the adapter through which a trial injects link faults and node faults with the lab's engine. Each change is
+ * recorded in the timeline. A cancellation never stops a fault halfway.
  */
-export const createEngineFaultTarget = (deps: RunsDeps, lab: string, timeline: FaultTimeline): BreakableLab => ({
+export const createEngineFaultTarget = (deps: RunsDeps, labName: string, timeline: FaultTimeline): BreakableLab => ({
   putLinks: async (links, onCommand) =>
-    timeline.recordLinkChange(await editLinks(deps, lab, () => links, { onCommand })),
+    timeline.recordLinkChange(await editLinks(deps, labName, () => links, { onCommand })),
   node: async (node) => {
-    const container = (await deps.labs.find(lab)).nodes.find((one) => one.node === node);
+    const container = (await deps.labs.find(labName)).nodes.find((one) => one.node === node);
     if (container === undefined) return null;
     const addresses = [...getLabelledAddresses(container)].map(([network, address]) => ({
       network,
@@ -28,7 +27,7 @@ export const createEngineFaultTarget = (deps: RunsDeps, lab: string, timeline: F
       cut: addresses.some(({ connected }) => !connected),
       act: async (action, onCommand) => {
         const startedAt = Date.now();
-        const acting = actOnFound(deps, container, action);
+        const actionInProgress = actOnFound(deps, container, action);
         // The ledger shows the engine's commands that are equivalent to the action.
         const commandLines = fillNodeCommandTemplates(
           deps.engine.traits.lines.actions,
@@ -36,8 +35,8 @@ export const createEngineFaultTarget = (deps: RunsDeps, lab: string, timeline: F
           container.name,
           addresses,
         );
-        for (const line of commandLines) onCommand(line, acting);
-        await acting;
+        for (const line of commandLines) onCommand(line, actionInProgress);
+        await actionInProgress;
         timeline.recordNodeAction(node, action, `${nodeVerbs[action]} ${node}`, startedAt);
       },
     };

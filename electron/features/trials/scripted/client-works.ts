@@ -21,20 +21,23 @@ export async function waitUntilWritesWork(client: CanaryClient): Promise<boolean
 
 async function describeFailureOnAnyNode(client: CanaryClient): Promise<string | null> {
   for (const node of client.lab.members) {
-    if ((await client.write([node])) === null) return `a client on ${node} cannot write`;
-    if ((await client.runUntilSuccess('works', undefined, [node])) === null)
-      return `the work on ${node} does not get done`;
+    const hasWriteTimedOut = (await client.write([node])) === null;
+    if (hasWriteTimedOut) return `a client on ${node} cannot write`;
+    const hasWorkTimedOut = (await client.runUntilSuccess('works', /* getValues */ undefined, [node])) === null;
+    if (hasWorkTimedOut) return `the work on ${node} does not get done`;
   }
   return null;
 }
 
 /**
- * Checks that a client on every member can write and run the recipe's `works` script, and that writes do not keep
- * pausing. Returns the first failure without a full stop, or null.
+ * Checks that a client on every member can write and run the recipe's `works` script, and that writes are acknowledged
+ * steadily. Returns a description of the first failure, without a full stop, or null if nothing fails.
  */
 export async function describeClientFailure(client: CanaryClient): Promise<string | null> {
   client.lastFailure = [];
-  const pauseFailure = waitUntilWritesWork(client).then((areWorking) => (areWorking ? null : 'writes keep pausing'));
-  const failures = await waitForAllResults([describeFailureOnAnyNode(client), pauseFailure]);
+  const unsteadyWritesFailure = waitUntilWritesWork(client).then((areWorking) =>
+    areWorking ? null : 'writes keep pausing',
+  );
+  const failures = await waitForAllResults([describeFailureOnAnyNode(client), unsteadyWritesFailure]);
   return failures.find((failure) => failure !== null) ?? null;
 }

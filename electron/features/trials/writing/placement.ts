@@ -8,9 +8,7 @@ const maxClients = 5;
 
 /** Where one client of Keep writing can run. */
 export interface ClientPlacement {
-  /**
-   * The index of the client's side of the partition; 0 without a partition. The chart draws one row (lane) for each.
-   */
+  /** The index of the client's side of the partition, which is also its lane in the chart. 0 without a partition. */
   readonly lane: number;
   /** The nodes on its side. Null without a partition. */
   readonly side: readonly string[] | null;
@@ -25,26 +23,29 @@ export interface ClientPlacement {
  * A side without a running member gets none.
  */
 export function planClientPlacements(view: LabView, database: DatabaseView): readonly ClientPlacement[] {
-  const members = view.nodes.filter(({ auxiliary, outside }) => auxiliary === undefined && outside !== true);
-  const usable = listUsableNodes({ nodes: members });
+  const members = view.nodes.filter(
+    ({ auxiliary, outside: isNonMember }) => auxiliary === undefined && isNonMember !== true,
+  );
+  const usableMembers = listUsableNodes({ nodes: members });
   const findReplica = (node: string) => database.replicas.find((one) => one.node === node);
   const hasRespondingServer = (node: string) =>
     findReplica(node)?.answers === true && findReplica(node)?.kind !== 'none';
-  // Prefer followers: users break the leader most often, and a client that has to move misses writes.
-  const rank = (node: string) => {
+  // The lowest rank is the best. Followers come first: users break the leader most often, and a client that has to move
+  // misses writes.
+  const getRank = (node: string) => {
     if (!hasRespondingServer(node)) return 2;
     return findReplica(node)?.leads === true ? 1 : 0;
   };
-  // Without a partition, there is one side, null, which stands for the whole lab.
-  const sides = buildLinkOverview(view).sides?.groups ?? [null];
+  const wholeLab = null;
+  const sides = buildLinkOverview(view).sides?.groups ?? [wholeLab];
   return sides
     .map((side, lane): ClientPlacement => {
-      const nodes = usable.filter((node) => side?.includes(node) ?? true).toReversed();
+      const nodesOnSide = usableMembers.filter((node) => side === wholeLab || side.includes(node)).toReversed();
       return {
         lane,
         side,
-        nodes: nodes.toSorted((a, b) => rank(a) - rank(b)),
-        respondingNodes: nodes.filter(hasRespondingServer),
+        nodes: nodesOnSide.toSorted((a, b) => getRank(a) - getRank(b)),
+        respondingNodes: nodesOnSide.filter(hasRespondingServer),
       };
     })
     .filter(({ nodes }) => nodes.length > 0)

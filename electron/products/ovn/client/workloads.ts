@@ -11,8 +11,8 @@ import type { PingEndpoints, DrillWorkloads } from '../../../core/recipes/worklo
 export const ovnDrillWorkloads: DrillWorkloads = {
   targetValidators: { gateway: assertGatewayCanMove },
   choosePingEndpoints,
-  listFailovers: (view, broken) =>
-    listMovableGateways(view, broken).map(({ port }) => ({
+  listFailovers: (view, brokenNode) =>
+    listMovableGateways(view, brokenNode).map(({ port }) => ({
       kind: 'gateway',
       name: port,
       findHost: ({ logical }) => logical.gateways?.find((one) => one.port === port)?.node,
@@ -25,19 +25,19 @@ const listMovableGateways = ({ logical }: LabView, node: string): readonly Gatew
 
 /** Throws if a drill on the gateway would have nothing to measure, because no gateway would move to another chassis. */
 function assertGatewayCanMove({ logical }: LabView, fault: DrillFault): void {
-  const refuse = (message: string, field: string) => new LabError('input/invalid', message, { field });
-  if (fault === 'process') throw refuse('A gateway does not move when only a database server is killed.', 'fault');
+  const createRefusal = (message: string, field: string) => new LabError('input/invalid', message, { field });
+  if (fault === 'process')
+    throw createRefusal('A gateway does not move when only a database server is killed.', 'fault');
   const hasMovableGateway = logical.gateways?.some(({ node, standby }) => node !== null && standby.length > 0) === true;
-  if (!hasMovableGateway) throw refuse('No other chassis could take over the gateway.', 'target');
+  if (!hasMovableGateway) throw createRefusal('No other chassis could take over the gateway.', 'target');
 }
 
 /**
  * Chooses the two ports to ping between: on both sides of a gateway of the broken node if possible, otherwise on one
  * switch. Both are on running nodes other than the broken one. Returns null if there is no such pair.
- * @param brokenNode the broken node
- * @param preferredNode the node to ping from, if it has a port
+ * @param preferredSourceNode the node to ping from, if it has a port
  */
-function choosePingEndpoints(view: LabView, brokenNode: string, preferredNode: string): PingEndpoints | null {
+function choosePingEndpoints(view: LabView, brokenNode: string, preferredSourceNode: string): PingEndpoints | null {
   const { logical, nodes } = view;
   const isUsableNode = (name: string | null) =>
     name !== brokenNode && nodes.some((node) => node.name === name && node.state === 'running' && !node.cut);
@@ -46,18 +46,20 @@ function choosePingEndpoints(view: LabView, brokenNode: string, preferredNode: s
     .filter(
       (port) => port.type === '' && port.up === true && isUsableNode(port.node) && findIpv4Address(port) !== undefined,
     )
-    // `choosePingEndpoints` needs an interface with the name of the port, so the name must be a valid interface name of
-    // at most 15 characters.
+    // The ping uses an interface with the name of the port, so that must be a valid interface name of at most 15
+    // characters.
     .filter(({ name }) => /^\w[\w.-]{0,14}$/.test(name))
-    .toSorted((a, b) => Number(b.node === preferredNode) - Number(a.node === preferredNode));
-  const findRouter = (port: string | undefined) => logical.ports.find(({ name }) => name === port)?.parent;
-  const portsToRouters = logical.ports.filter(({ type }) => type === 'router');
-  // The `parent` of a port is its switch or router. A switch port of the type `router` has the connected router port as
-  // its `peer`. For each gateway port, pair every inner switch of its router with the switch on its outside.
-  const switchPairsAcrossGateways = listMovableGateways(view, brokenNode).flatMap(({ port }) => {
-    const outside = portsToRouters.find(({ peer }) => peer === port)?.parent;
-    const inside = portsToRouters.filter(({ peer }) => peer !== port && findRouter(peer) === findRouter(port));
-    return inside.map(({ parent }) => [parent, outside]);
+    .toSorted((a, b) => Number(b.node === preferredSourceNode) - Number(a.node === preferredSourceNode));
+  const findRouterOfPort = (port: string | undefined) => logical.ports.find(({ name }) => name === port)?.parent;
+  const switchPortsToRouters = logical.ports.filter(({ type }) => type === 'router');
+  // For each gateway, pair every inner switch of its router with the switch on its outside. The `parent` of a port is
+  // its switch or router, and the `peer` of a switch port is the router port that it connects to.
+  const switchPairsAcrossGateways = listMovableGateways(view, brokenNode).flatMap(({ port: gatewayPort }) => {
+    const outerSwitch = switchPortsToRouters.find(({ peer }) => peer === gatewayPort)?.parent;
+    const innerSwitchPorts = switchPortsToRouters.filter(
+      ({ peer }) => peer !== gatewayPort && findRouterOfPort(peer) === findRouterOfPort(gatewayPort),
+    );
+    return innerSwitchPorts.map(({ parent: innerSwitch }) => [innerSwitch, outerSwitch]);
   });
   const sameSwitchPairs = pingablePorts.map(({ parent }) => [parent, parent]);
   for (const [fromSwitch, toSwitch] of [...switchPairsAcrossGateways, ...sameSwitchPairs])

@@ -25,7 +25,7 @@ const rightsSchema = v.object({
   writable: v.nullable(v.string()),
   /** A table that the role owns, or null. */
   own: v.nullable(v.string()),
-  /** Whether the role may lock rows of `pg_settings`, which `emptyWrite` does. */
+  /** Whether the role may lock rows of `pg_settings`, which `noOpWriteStatement` does. */
   mayLock: v.boolean(),
 });
 
@@ -33,25 +33,25 @@ const rightsSchema = v.object({
  * A statement that the server checks like any write. It finds no row, so it uses no transaction ID, and it locks no
  * user table.
  */
-const emptyWrite = 'SELECT FROM pg_settings WHERE false FOR UPDATE';
+const noOpWriteStatement = 'SELECT FROM pg_settings WHERE false FOR UPDATE';
 
 /**
  * Returns the statements that test whether a session with these rights can write, without committing anything. A real
- * write costs a transaction ID and write-ahead log, so it is only tried if it is expected to fail, to get the error
- * that clients get. A role that may fill tables but not create them counts as able to write.
+ * write uses up a transaction ID and space in the WAL. So it is only tried if it is expected to fail, to get the error
+ * that clients would get.
  */
 export function buildProbeStatements({
   isReadOnly,
   mayCreate,
-  writable,
+  writable: writableTable,
   own: ownedTable,
   mayLock,
 }: v.InferOutput<typeof rightsSchema>): readonly string[] {
-  const table = writable ?? ownedTable;
+  const table = writableTable ?? ownedTable;
   // A role with a table must be able to insert into one. A role without any must be able to create one.
-  const hasWriteRight = table === null ? mayCreate : writable !== null;
-  const isAllowed = !isReadOnly && hasWriteRight;
-  if (isAllowed) return mayLock ? [emptyWrite] : [];
+  const hasWriteRight = table === null ? mayCreate : writableTable !== null;
+  const shouldWriteSucceed = !isReadOnly && hasWriteRight;
+  if (shouldWriteSucceed) return mayLock ? [noOpWriteStatement] : [];
   return [
     'BEGIN',
     table === null ? 'CREATE TABLE quorate_probe ()' : `INSERT INTO ${table} SELECT WHERE false`,
@@ -64,26 +64,28 @@ export function buildProbeStatements({
  * a write. It rejects with the error that a client would get. If that error may be due to the wrong TLS setting, it
  * tries once more with the opposite setting.
  */
-export function createClientAttempt(clients: PostgresClientProfile): (attempt: ClientAttempt) => Promise<void> {
-  // The routes that need TLS. The choice is remembered, because each wrong one leaves a line in the server's log.
+export function createClientAttempt(clientProfile: PostgresClientProfile): (attempt: ClientAttempt) => Promise<void> {
+  // The routes, from a client's node to a server's address, that need TLS. They are remembered, because each attempt
+  // with the wrong TLS setting leaves a line in the server's log.
   const routesNeedingTls = new Set<string>();
   return async (attempt) => {
     const route = `${attempt.from} ${attempt.address}`;
-    const tls = routesNeedingTls.has(route);
+    const usesTls = routesNeedingTls.has(route);
     try {
-      await runSession(clients, attempt, tls);
+      await runSession(clientProfile, attempt, usesTls);
     } catch (firstError) {
       if (!(firstError instanceof LabError) || !mayBeTlsMismatch(firstError.message)) throw firstError;
       try {
-        await runSession(clients, attempt, !tls);
+        await runSession(clientProfile, attempt, !usesTls);
       } catch (secondError) {
-        // Both settings were refused. Prefer the first error if it is the server's own response.
+        // Both settings were refused. Prefer the first error if it is the server's own response, which has the code
+        // `source/unreadable`.
         if (secondError instanceof LabError && mayBeTlsMismatch(secondError.message))
           throw firstError.code === 'source/unreadable' ? firstError : secondError;
         throw secondError;
       }
       // The opposite setting has worked.
-      if (tls) routesNeedingTls.delete(route);
+      if (usesTls) routesNeedingTls.delete(route);
       else routesNeedingTls.add(route);
     }
   };
@@ -93,7 +95,11 @@ export function createClientAttempt(clients: PostgresClientProfile): (attempt: C
  * Runs one login and test write. The timeout restarts whenever data arrives, because a login takes five round trips and
  * a slow link is not a broken one.
  */
-async function runSession(clients: PostgresClientProfile, attempt: ClientAttempt, tls: boolean): Promise<void> {
+async function runSession(
+  clientProfile: PostgresClientProfile,
+  attempt: ClientAttempt,
+  usesTls: boolean,
+): Promise<void> {
   const { sockets, address, timeout: timeoutMs, acceptsWrites } = attempt;
   const timeoutSeconds = Math.ceil(timeoutMs / 1000);
   let stopTimer = () => {};
@@ -105,7 +111,12 @@ async function runSession(clients: PostgresClientProfile, attempt: ClientAttempt
   };
   const stream = sockets.stream(`peer:${address} ${timeoutSeconds}`, restartTimer);
   restartTimer();
-  const login = { user: clients.name, database: clients.name, password: () => readPassword(clients, attempt), tls };
+  const login = {
+    user: clientProfile.name,
+    database: clientProfile.name,
+    password: () => readPassword(clientProfile, attempt),
+    tls: usesTls,
+  };
   const client = new PostgresClient(stream, login, () => undefined);
   // The first query includes the five round trips of the login.
   const query = (statement: string) => client.query(statement, [], timeoutMs * 5);
@@ -122,24 +133,32 @@ async function runSession(clients: PostgresClientProfile, attempt: ClientAttempt
   }
 }
 
-/** Reads the clients' password from their password file on the node `from`. Throws if libpq would find none there. */
+/** Reads the clients' password from the password file on the client's node. Throws if libpq would find none there. */
 async function readPassword(
-  clients: PostgresClientProfile,
-  { sockets, node, from, address, timeout: timeoutMs }: ClientAttempt,
+  clientProfile: PostgresClientProfile,
+  { sockets, node: serverNode, from: clientNode, address, timeout: timeoutMs }: ClientAttempt,
 ): Promise<string> {
   // With `private:`, the node refuses to read a file to which other users have access.
-  const path = `${clients.needsPrivateFile ? 'private' : 'file'}:${clients.passwordFile}`;
+  const path = `${clientProfile.needsPrivateFile ? 'private' : 'file'}:${clientProfile.passwordFile}`;
   const file = await readNodeFile(sockets, path, timeoutMs).catch((error: unknown) => {
     // oxlint-disable-next-line quorate/own-words -- the words of the C library
     if (!(error instanceof LabError) || !/Operation not permitted/.test(error.message)) throw error;
-    throw new LabError('source/unreadable', `${clients.passwordFile} on ${from} has group or world access`, {
-      reason: 'open-password-file',
-    });
+    throw new LabError(
+      'source/unreadable',
+      `${clientProfile.passwordFile} on ${clientNode} has group or world access`,
+      {
+        reason: 'open-password-file',
+      },
+    );
   });
   // The address is `tcp:HOST:PORT`.
-  const password = clients.findPassword(file?.toString() ?? '', [node, address.split(':')[1] ?? '']);
+  const password = clientProfile.findPassword(file?.toString() ?? '', [serverNode, address.split(':')[1] ?? '']);
   if (password !== null && password !== '') return password;
-  throw new LabError('source/unreadable', `${clients.passwordFile} on ${from} has no password for ${clients.name}`, {
-    reason: 'no-password',
-  });
+  throw new LabError(
+    'source/unreadable',
+    `${clientProfile.passwordFile} on ${clientNode} has no password for ${clientProfile.name}`,
+    {
+      reason: 'no-password',
+    },
+  );
 }

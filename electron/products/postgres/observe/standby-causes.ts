@@ -12,47 +12,48 @@ import { formatAllowRole, formatPsqlCommand, adviseShellCommand } from './shell-
  * recognised. The patterns are messages of PostgreSQL 17. No repair is suggested while there is no primary to follow.
  */
 export function adviseOnStandby(
-  lab: string,
+  labName: string,
   replica: Replica,
   database: DatabaseView,
   servers: readonly PostgresServerFacts[],
 ): Advice {
-  const { node, cut, sync } = replica;
+  const { node, cut: isCut, sync } = replica;
   const findReport = (name: string) => servers.find((one) => one.node.name === name)?.report ?? null;
   const error = findReport(node)?.error ?? null;
-  const quote = error === null ? {} : { quote: error };
+  const quotedError = error === null ? {} : { quote: error };
   const { leader: primary } = getQuorum(database);
-  if (primary === null) return quote;
-  if (cut === true) return { ...advise(lab, `Reconnect ${node}`, { do: 'reconnect', nodes: [node] }), ...quote };
-  // A standby whose replay is paused never reconnects, so suggest resuming it. The exception is a standby that has
-  // paused itself because a setting is too low (an impairment): it would shut down.
+  if (primary === null) return quotedError;
+  if (isCut === true)
+    return { ...advise(labName, `Reconnect ${node}`, { do: 'reconnect', nodes: [node] }), ...quotedError };
+  // A standby whose replay is paused never reconnects, so suggest resuming the replay. An impaired standby is the
+  // exception: it has paused itself because a setting is too low, and would shut down on resuming.
   if (sync?.paused === true && replica.impaired === undefined)
     return {
       ...adviseShellCommand('Its replay is paused', node, formatPsqlCommand('SELECT pg_wal_replay_resume()')),
-      ...quote,
+      ...quotedError,
     };
-  const rejoinAdvice = advise(lab, `Let it follow ${primary}`, actionRemedy('rejoin', node));
-  // Returns an `advice` function that suggests running this statement on the primary. `lead` introduces the command.
-  const adviseSql = (lead: string, statement: string) => () =>
-    adviseShellCommand(lead, primary, formatPsqlCommand(statement));
-  // These causes take precedence over suggesting `rejoin`, because that has to log in too.
+  const rejoinAdvice = advise(labName, `Let it follow ${primary}`, actionRemedy('rejoin', node));
+  const adviseSqlOnPrimary = (introduction: string, statement: string) =>
+    adviseShellCommand(introduction, primary, formatPsqlCommand(statement));
+  // The causes of a failed login. They are advised on before the `rejoin` action is, because that action has to log in
+  // too.
   const loginCauses: readonly KnownCause[] = [
     {
       pattern: /password authentication failed|no password supplied/,
       advice: () =>
         findReport(primary)?.expired.includes('replicator') === true
-          ? adviseSql('The password of replicator has expired', "ALTER ROLE replicator VALID UNTIL 'infinity'")()
+          ? adviseSqlOnPrimary('The password of replicator has expired', "ALTER ROLE replicator VALID UNTIL 'infinity'")
           : {
               fix: `Put the password that replicator has on ${primary} into /var/lib/postgresql/.pgpass on ${node}. That file only counts with the mode 600.`,
             },
     },
     {
       pattern: /role "replicator" is not permitted to log in/,
-      advice: adviseSql('Let the role log in', 'ALTER ROLE replicator LOGIN'),
+      advice: () => adviseSqlOnPrimary('Let the role log in', 'ALTER ROLE replicator LOGIN'),
     },
     {
       pattern: /permission denied to start WAL sender/,
-      advice: adviseSql('Let the role replicate', 'ALTER ROLE replicator REPLICATION'),
+      advice: () => adviseSqlOnPrimary('Let the role replicate', 'ALTER ROLE replicator REPLICATION'),
     },
     {
       pattern: /pg_hba\.conf/,
@@ -63,18 +64,18 @@ export function adviseOnStandby(
           formatAllowRole('replication', 'replicator'),
         ),
     },
-    { pattern: noSpaceError, advice: ({ input }) => ({ fix: adviseOnNoSpaceError(node, input) }) },
+    { pattern: noSpaceError, advice: ({ input: errorText }) => ({ fix: adviseOnNoSpaceError(node, errorText) }) },
   ];
   const isLoginError = loginCauses.some((one) => 'pattern' in one && one.pattern.test(error?.text ?? ''));
   const followsPrimary = sync?.node === primary;
-  if (!followsPrimary && !isLoginError) return { ...rejoinAdvice, ...quote };
+  if (!followsPrimary && !isLoginError) return { ...rejoinAdvice, ...quotedError };
   return explainError(error, [
     ...loginCauses,
     { pattern: /forked off/, advice: () => rejoinAdvice },
     {
       pattern: /has already been removed|can no longer get changes from replication slot/,
       advice: () =>
-        advise(lab, `Copy everything from ${primary}`, {
+        advise(labName, `Copy everything from ${primary}`, {
           do: 'action',
           action: 'rejoin',
           node,
@@ -83,17 +84,18 @@ export function adviseOnStandby(
     },
     {
       pattern: /replication slot "\w+" does not exist/,
-      advice: () => advise(lab, `This creates the slot on ${primary}`, actionRemedy('rejoin', node)),
+      advice: () => advise(labName, `This creates the slot on ${primary}`, actionRemedy('rejoin', node)),
     },
     {
       // E.g. `at "172.28.31.11", port 5432 failed: …`, or for a host name
       // `at "node-1" (172.28.31.11), port 5432 failed: …`.
       pattern: /(?:at "([\d.]+)"|\(([\d.]+)\)), port (\d+) failed: Connection refused/,
-      advice: ([, address, resolved, port]) => {
-        const report = findReport(primary);
+      advice: ([, address, resolvedAddress, port]) => {
+        const primaryReport = findReport(primary);
         // The primary has the default port, so the standby's setting is wrong.
-        if (report?.port === 5432 && port !== '5432') return rejoinAdvice;
-        return (report && listenAdvice(primary, address ?? resolved ?? '', report)) ?? unknownCause();
+        if (primaryReport?.port === 5432 && port !== '5432') return rejoinAdvice;
+        if (primaryReport === null) return unknownCause();
+        return listenAdvice(primary, address ?? resolvedAddress ?? '', primaryReport) ?? unknownCause();
       },
     },
   ]);

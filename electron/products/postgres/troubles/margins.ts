@@ -18,11 +18,15 @@ const writeOnPrimary: FaultStep = {
 };
 const makeSynchronous: FaultStep = { on: 'leader', run: alterSystemScript("synchronous_standby_names = 'ANY 1 (*)'") };
 
+const eitherStandbyCanTakeOver = resumesAfterPromotion(
+  promoteScript,
+  /* standbys in sync */ 2,
+  /* first standby's node */ 'running',
+);
+
 /**
- * The troubles that test the headline of a PostgreSQL lab in states where a standby may or may not be able to take
- * over. `stage` causes the fault, `warning` is the expected warning, and `margin` is what the lab is expected to
- * survive. The arguments of `resumesAfterPromotion` are the script that promotes, the number of standbys that are in
- * sync, and the state of the follower's node.
+ * The troubles that test the headline of a PostgreSQL lab, in states where a standby may or may not be able to take
+ * over. Each one gives the steps that cause the fault (`stage`), and what the lab must still survive (`margin`).
  */
 export const postgresMarginTroubles: readonly Trouble[] = [
   ...nodeLosses.map(([act, state]) =>
@@ -30,7 +34,7 @@ export const postgresMarginTroubles: readonly Trouble[] = [
       name: `standby-node-${state}`,
       title: `A standby's node is ${state}`,
       stage: [{ on: 'follower', act }],
-      margin: resumesAfterPromotion(promoteScript, 1, 'lost'),
+      margin: resumesAfterPromotion(promoteScript, /* standbys in sync */ 1, /* first standby's node */ 'lost'),
       ...(act === 'cut' && { warning: 'replica/not-in-sync' }),
     }),
   ),
@@ -45,7 +49,7 @@ export const postgresMarginTroubles: readonly Trouble[] = [
     name: 'standby-killed',
     title: 'The server of a standby was killed',
     stage: [{ on: 'follower', run: asPostgresScript(`pkill -KILL -F ${pidFile}`) }, writeOnPrimary],
-    margin: resumesAfterPromotion(promoteScript, 1, 'running'),
+    margin: resumesAfterPromotion(promoteScript, /* standbys in sync */ 1, /* first standby's node */ 'running'),
     warning: 'replica/stopped',
   }),
   marginTrouble({
@@ -57,7 +61,7 @@ export const postgresMarginTroubles: readonly Trouble[] = [
         run: `sed -i 's/^host all app/hostssl all app/' ${postgresConfigFolder}/pg_hba.conf && systemctl reload postgresql`,
       },
     ],
-    margin: resumesAfterPromotion(promoteScript, 2, 'running'),
+    margin: eitherStandbyCanTakeOver,
   }),
   marginTrouble({
     name: 'split-loses-writes',
@@ -66,6 +70,7 @@ export const postgresMarginTroubles: readonly Trouble[] = [
     margin: {
       expect: 'split',
       claims: [replicasInSync(1)],
+      // With the first primary killed, the second one can create the table again, since it never received it.
       sequel: [
         { on: 'leader', act: 'kill' },
         { on: 'follower', run: sqlScript('CREATE TABLE ahead ()') },
@@ -105,6 +110,6 @@ export const postgresMarginTroubles: readonly Trouble[] = [
         run: `${alterSystemScript('synchronous_commit = local')} && ${alterSystemScript("synchronous_standby_names = 'typo'")}`,
       },
     ],
-    margin: resumesAfterPromotion(promoteScript, 2, 'running'),
+    margin: eitherStandbyCanTakeOver,
   }),
 ];

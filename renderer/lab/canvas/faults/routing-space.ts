@@ -18,21 +18,20 @@ export interface CanvasGeometry {
 
 /**
  * Returns the free space that the layout leaves for the lines of faulty links.
- * @param hasFrames whether host frames with their names take the space above the nodes
+ * @param hasHostFrames whether the nodes are framed by host, with the host's name above them
  */
 export function getRoutingSpace(
   { layout, positions, nodeWorldSize: nodeSize, contentScale: scale }: CanvasGeometry,
-  hasFrames: boolean,
+  hasHostFrames: boolean,
 ): RoutingSpace {
-  // Above a row, a line must fit between the nodes and the bus (the line of a network). Host frames and replication
-  // arrows use that space too, and compact nodes (tiles) leave none.
-  const isSpaceAboveTaken = hasFrames || layout.baseForm === 'tile' || layout.linkRouting?.shape === 'row';
+  // Above a row of nodes, a line must fit between the nodes and the bus. Host frames and a row of replication arrows
+  // use that space too, and tiles leave none.
+  const isSpaceAboveTaken = hasHostFrames || layout.baseForm === 'tile' || layout.linkRouting?.shape === 'row';
+  const halfNodeHeight = Math.max(nodeSize.height, formBox[layout.baseForm].height) / 2;
   return {
     nodeSize,
     scale,
-    heightAboveRow: isSpaceAboveTaken
-      ? 0
-      : getBusOffset(layout.baseForm) - Math.max(nodeSize.height, formBox[layout.baseForm].height) / 2,
+    heightAboveRow: isSpaceAboveTaken ? 0 : getBusOffset(layout.baseForm) - halfNodeHeight,
     lastRowY: Math.max(...[...positions.values()].map(({ y }) => y)),
     arcHeight: layout.baseForm === 'tile' ? 0 : getLayoutArcHeight(layout),
   };
@@ -46,23 +45,27 @@ export function listReplicationLabelRects({ arrows, contentScale }: CanvasGeomet
         { x, y },
         { x: x + width, y },
       ],
-      { width: 0, height: (arrowLabelHeightPx / 2) * contentScale },
+      /* margin */ { width: 0, height: (arrowLabelHeightPx / 2) * contentScale },
     ),
   );
 }
 
 /**
- * Returns how far the lines of these faulty links and their labels reach below the nodes and their tunnels, in world
- * units.
+ * Returns how far the lines of these faulty links, with their labels, reach below the arcs of the tunnels under the
+ * last row of nodes, in world units.
  */
-export function getFaultLineDepth(links: readonly LinkToRoute[], geometry: CanvasGeometry, hasFrames: boolean): number {
-  const space = getRoutingSpace(geometry, hasFrames);
+export function getFaultLineDepth(
+  links: readonly LinkToRoute[],
+  geometry: CanvasGeometry,
+  hasHostFrames: boolean,
+): number {
+  const space = getRoutingSpace(geometry, hasHostFrames);
   const tunnelsBottom = space.lastRowY + geometry.layout.nodeSize.height / 2 + getLayoutArcHeight(geometry.layout);
-  const bottoms = routeFaultLines(links, geometry.positions, space, listReplicationLabelRects(geometry)).map(
+  const lineBottoms = routeFaultLines(links, geometry.positions, space, listReplicationLabelRects(geometry)).map(
     ({ points }) => getBoundingRect(points).bottom,
   );
-  const lowest = Math.max(...bottoms);
-  const runsBelowNodes = lowest > space.lastRowY + space.nodeSize.height / 2;
+  const lowestLineY = Math.max(...lineBottoms);
+  const runsBelowNodes = lowestLineY > space.lastRowY + space.nodeSize.height / 2;
   const labelOverhang = 10 * space.scale;
-  return runsBelowNodes ? Math.max(0, lowest + labelOverhang - tunnelsBottom) : 0;
+  return runsBelowNodes ? Math.max(0, lowestLineY + labelOverhang - tunnelsBottom) : 0;
 }

@@ -12,8 +12,8 @@ export const hasLogicalNetwork = (view: LabView): boolean =>
   view.request.recipeVersion === undefined && view.databases.some(({ id }) => id === 'nb');
 
 /**
- * A pill (a rounded label) below a node in the Cluster view. It shows one workload port, or the number of ports if they
- * do not fit.
+ * A pill (a rounded label) below a node on the canvas. It shows one workload port, or the number of ports if they do
+ * not fit.
  */
 export interface PortPillModel {
   readonly key: string;
@@ -27,27 +27,29 @@ export interface PortPillModel {
   readonly path: string;
 }
 
-/** The distances from the tunnel arcs down to the centre of the ports and of the summary, in world units. */
+/**
+ * Below the nodes, the canvas draws the arcs of the tunnels, then the ports, then a one-line summary of the logical
+ * network. These are the distances from the bottom of the arcs to the centres of the latter two, in world units.
+ */
 const offsetBelowArcs = { ports: 24, summary: 56 };
 
 /**
- * The height of the logical layer below the arcs, in world units. It is constant, so that a change of the logical
+ * The height of the ports and the summary together, in world units. It is constant, so that a change of the logical
  * network never moves the nodes.
  */
 export const logicalLayerHeight = offsetBelowArcs.summary + 14;
 
 /** Ports are only drawn if all nodes are in one row, so that each port is under its node. */
-const drawsPorts = (layout: CanvasLayout): boolean =>
+const canDrawPorts = (layout: CanvasLayout): boolean =>
   layout.rows.length <= 1 && (layout.baseForm === 'card' || layout.baseForm === 'small');
 
 /**
- * Returns the y coordinate of the summary. Ports keep their size on the screen, so it is kept one line below them at
- * any zoom.
- * @param lowerLayerTop the y coordinate at which the tunnel arcs end
+ * Returns the y coordinate of the summary. Ports do not scale with the zoom, so the summary stays at least one line of
+ * text below them.
  * @param scale world units per CSS pixel
  */
-export const getLogicalSummaryY = (lowerLayerTop: number, scale: number): number =>
-  lowerLayerTop + Math.max(offsetBelowArcs.summary, offsetBelowArcs.ports + 22 * scale);
+export const getLogicalSummaryY = (arcsBottomY: number, scale: number): number =>
+  arcsBottomY + Math.max(offsetBelowArcs.summary, offsetBelowArcs.ports + 22 * scale);
 
 /** The layout of the nodes under which the ports are drawn. */
 export interface PortLayoutContext {
@@ -66,15 +68,15 @@ export function buildPortPills(
   { layout, positions, lowerLayerTop, isRunning }: PortLayoutContext,
   logical: LogicalView,
 ): readonly PortPillModel[] {
-  if (!drawsPorts(layout)) return [];
+  if (!canDrawPorts(layout)) return [];
   const downText = networkWords.states['node-down'];
   const maxPills = layout.baseForm === 'card' ? 2 : 1;
   const y = lowerLayerTop + offsetBelowArcs.ports;
-  return [...positions].flatMap(([node, at]) => {
+  return [...positions].flatMap(([node, nodeCentre]) => {
     // In OVN, the port of a workload has an empty type.
     const nodePorts = logical.ports.filter((port) => port.node === node && port.type === '');
-    const isOff = (port: LogicalPortView) => port.up === false || !isRunning(node);
-    const downCount = nodePorts.filter(isOff).length;
+    const isDown = (port: LogicalPortView) => port.up === false || !isRunning(node);
+    const downCount = nodePorts.filter(isDown).length;
     const pills =
       nodePorts.length > maxPills
         ? [
@@ -86,13 +88,13 @@ export function buildPortPills(
           ]
         : nodePorts.map((port) => ({
             name: port.alias ?? port.name,
-            detail: isOff(port) ? downText : findFirstIpv4(port.addresses),
-            isOff: isOff(port),
+            detail: isDown(port) ? downText : findFirstIpv4(port.addresses),
+            isOff: isDown(port),
           }));
     return pills.map((pill, index): PortPillModel => {
       // The pills are centred below their node.
-      const x = at.x + (index - (pills.length - 1) / 2) * getPortPillPitch(layout);
-      return { ...pill, key: `${node} ${index}`, place: { x, y }, path: `M${x} ${at.y}V${y}` };
+      const x = nodeCentre.x + (index - (pills.length - 1) / 2) * getPortPillPitch(layout);
+      return { ...pill, key: `${node} ${index}`, place: { x, y }, path: `M${x} ${nodeCentre.y}V${y}` };
     });
   });
 }
@@ -110,22 +112,22 @@ export function summariseLogicalNetwork({ switches, routers }: LogicalView, maxC
     [switches, networkWords.switches],
     [routers, networkWords.routers],
   ] as const;
-  // Lists at most `maxNames` names of each kind. An object is shown by its alias if it has one, and not if it is
-  // unnamed.
+  // Lists at most `maxNames` names of each kind. An object's alias takes precedence over its name.
   const formatWithNames = (maxNames: number) =>
     kinds
       .filter(([objects]) => objects.length > 0)
       .map(([objects, formatCount]) => {
         const names = objects
-          .flatMap(({ name, alias = name }) => alias || [])
+          .map(({ name, alias = name }) => alias)
+          .filter((name) => name !== '')
           .toSorted(compareNames)
           .slice(0, maxNames);
         const list = [...names, ...(names.length < objects.length ? ['…'] : [])].join(', ');
         return names.length === 0 ? formatCount(objects.length) : `${formatCount(objects.length)}: ${list}`;
       })
       .join(' · ');
-  const longestFirst = [8, 7, 6, 5, 4, 3, 2, 1].map(formatWithNames);
-  return longestFirst.find((text) => text.length <= maxChars) ?? formatWithNames(0);
+  const summariesLongestFirst = [8, 7, 6, 5, 4, 3, 2, 1].map(formatWithNames);
+  return summariesLongestFirst.find((text) => text.length <= maxChars) ?? formatWithNames(0);
 }
 
 /**

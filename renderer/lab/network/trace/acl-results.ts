@@ -4,22 +4,22 @@ import type { TraceHop } from '../../../../shared/network/trace.ts';
 import { filterByIds } from '../objects.ts';
 import { networkWords } from '../words.ts';
 
-/** What an ACL did with a traced packet. `unknown`: the trace does not show whether it was evaluated. */
+/**
+ * What an ACL did with a traced packet. It is `unparsed` if OVN cannot parse its match, and `unknown` if the trace does
+ * not show whether it was evaluated.
+ */
 export type AclResult = 'matches' | 'no-match' | 'skipped' | 'unparsed' | 'unknown';
 
-/**
- * Lists the ACLs of a hop (one port, switch or router on the traced packet's path), in evaluation order. Empty for hops
- * that are not switches, and for those that the packet did not reach.
- */
+/** Lists the ACLs of a hop in evaluation order. Empty if the hop is not a switch, or if the packet did not reach it. */
 export function listHopAcls({ switches, acls }: LogicalNetwork, hop: TraceHop): readonly Acl[] {
-  return hop.state === 'unreached'
-    ? []
-    : sortByEvaluationOrder(filterByIds(acls, switches.find(({ id }) => id === hop.id)?.acls ?? []));
+  if (hop.state === 'unreached') return [];
+  const aclIds = switches.find(({ id }) => id === hop.id)?.acls ?? [];
+  return sortByEvaluationOrder(filterByIds(acls, aclIds));
 }
 
 /**
- * Describes an ACL's action, plus the settings (after load balancers, tier) that make it run after ACLs of a lower
- * priority.
+ * Describes an ACL's action. Adds the two settings that can make it run later than its priority suggests: whether it
+ * applies after load balancers, and its tier.
  */
 export const describeAclAction = ({ action, afterLb, tier }: Acl): string =>
   [action, afterLb ? networkWords.side.afterLb : '', tier === 0 ? '' : networkWords.side.tier(tier)]
@@ -41,9 +41,9 @@ export function findDecidingHop(network: LogicalNetwork, hops: readonly TraceHop
 }
 
 /**
- * Infers what an ACL did with the traced packet. A trace names only the ACLs that matched. Among the others of the same
- * stage and tier, those with a higher priority cannot have matched, and those with a lower one were not evaluated. At
- * equal priority, OVN leaves the order undefined.
+ * Infers what an ACL did with the traced packet. A trace names only the ACLs that matched, so this one is compared with
+ * the ACL that matched in the same stage and tier. With a higher priority it cannot have matched, and with a lower one
+ * it was not evaluated. At equal priority, OVN leaves the order undefined.
  * @param switchAcls all ACLs of this hop's switch
  */
 export function inferAclResult(acl: Acl, switchAcls: readonly Acl[], hop: TraceHop): AclResult {
@@ -54,11 +54,11 @@ export function inferAclResult(acl: Acl, switchAcls: readonly Acl[], hop: TraceH
   const wasDroppedOnIngress =
     hop.state === 'dropped' && hop.outPort === null && hop.stage?.startsWith('ls_in_') === true;
   if (isEgress && wasDroppedOnIngress) return 'skipped';
-  // A rival is an ACL that matched in the same stage and tier.
-  const rivals = filterByIds(switchAcls, hop.matched).filter(
+  const matchesInSameTier = filterByIds(switchAcls, hop.matched).filter(
     (matchedAcl) => getAclStage(matchedAcl) === getAclStage(acl) && matchedAcl.tier === acl.tier,
   );
-  const [rival] = rivals;
-  if (rival === undefined || rivals.length > 1 || rival.priority === acl.priority) return 'unknown';
-  return acl.priority < rival.priority ? 'skipped' : 'no-match';
+  const [matchInSameTier] = matchesInSameTier;
+  if (matchInSameTier === undefined || matchesInSameTier.length > 1 || matchInSameTier.priority === acl.priority)
+    return 'unknown';
+  return acl.priority < matchInSameTier.priority ? 'skipped' : 'no-match';
 }

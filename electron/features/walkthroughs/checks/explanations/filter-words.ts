@@ -1,15 +1,15 @@
 import { formatList, plural } from '../../../../../shared/text/sentences.ts';
 import type { PathSegment } from '../conditions.ts';
 
-const responds = ['responds', 'does not respond'] as const;
+const responsePhrases = ['responds', 'does not respond'] as const;
 
 /** The phrases for the two values of each boolean field, by field path. */
 const booleanPhrases: Readonly<Record<string, readonly [yes: string, no: string]>> = {
   'verdict.healthy': ['is healthy', 'is not healthy'],
   'nodes.cut': ['is disconnected from its networks', 'is connected to its networks'],
-  'nodes.answers.answers': responds,
-  'members.answers': responds,
-  'databases.replicas.answers': responds,
+  'nodes.answers.answers': responsePhrases,
+  'members.answers': responsePhrases,
+  'databases.replicas.answers': responsePhrases,
   'databases.replicas.connected': ['is connected to a majority', 'is not connected to a majority'],
   'databases.replicas.leads': ['leads', 'does not lead'],
   'databases.replicas.votes': ['votes', 'does not vote'],
@@ -19,46 +19,52 @@ const booleanPhrases: Readonly<Record<string, readonly [yes: string, no: string]
 };
 
 /**
- * Returns the predicate that describes a boolean field, e.g. `still votes` or `are down`. Returns null if the field has
- * no phrases, or its value is not a boolean.
- * @param count the number of subjects, for singular or plural
- * @param still `still ` to say that the value has not changed yet, otherwise empty
+ * Returns the verb phrase that describes a boolean field, e.g. `still votes` or `are down`. Returns null if the field
+ * has no phrases, or its value is not a boolean.
+ * @param stillPrefix the text `still ` to say that the value has not changed yet, otherwise empty
  */
-export function describeBooleanField(field: string, value: unknown, count: number, still = ''): string | null {
-  const phrases = booleanPhrases[field];
+export function describeBooleanField(
+  fieldPath: string,
+  value: unknown,
+  subjectCount: number,
+  stillPrefix = '',
+): string | null {
+  const phrases = booleanPhrases[fieldPath];
   if (typeof value !== 'boolean' || phrases === undefined) return null;
-  const singular = value ? phrases[0] : phrases[1];
+  const singularForm = value ? phrases[0] : phrases[1];
   // Builds the plural by changing the first word, which is the verb: `is` to `are`, `does` to `do`, and e.g. `votes` to
   // `vote`.
-  const pluralForm = singular.replace(/^\w+/, (verb) => ({ is: 'are', does: 'do' })[verb] ?? verb.slice(0, -1));
+  const pluralForm = singularForm.replace(/^\w+/, (verb) => ({ is: 'are', does: 'do' })[verb] ?? verb.slice(0, -1));
   // `still` goes after `is` or `are`, and before any other verb.
-  return plural(count, singular, pluralForm).replace(/^(?:is |are )?/, (be) => `${be}${still}`);
+  return plural(subjectCount, singularForm, pluralForm).replace(
+    /^(?:is |are )?/,
+    (isOrAre) => `${isOrAre}${stillPrefix}`,
+  );
 }
 
-/** The kinds of replicas that read as nouns. */
+/** The replica kinds that can follow "is a". */
 const nounKinds = ['leader', 'voter', 'candidate', 'standby', 'spare'];
 
 /**
- * Describes the filters of a walkthrough condition as a predicate, e.g. `are ONLINE and vote`.
- * @param list the list's field path
- * @param count the number of matching items
+ * Describes the filters that a walkthrough condition applies to a list, as a verb phrase, e.g. `are ONLINE and vote`.
  */
-export function describeFilters(list: string, where: PathSegment['where'], count: number): string {
+export function describeFilters(listPath: string, filters: PathSegment['where'], subjectCount: number): string {
   return formatList(
-    where.map(({ key, value }) => {
+    filters.map(({ key, value }) => {
       const isBoolean = value === 'true' || value === 'false';
       const booleanValue = isBoolean ? value === 'true' : null;
-      const booleanPhrase = describeBooleanField(`${list}.${key}`, booleanValue, count);
+      const booleanPhrase = describeBooleanField(`${listPath}.${key}`, booleanValue, subjectCount);
       if (booleanPhrase !== null) return booleanPhrase;
-      if (list === 'members' && key === 'role' && value === 'voter') return plural(count, 'votes', 'vote');
-      if (key === 'state' || key === 'status') return `${plural(count, 'is', 'are')} ${value}`;
-      if (list === 'databases.replicas' && key === 'kind' && nounKinds.includes(value))
-        return plural(count, `is a ${value}`, `are ${value}s`);
-      if (list === 'databases.replicas' && key === 'leader') return `${plural(count, 'follows', 'follow')} ${value}`;
-      if (list === 'links' && (key === 'from' || key === 'to'))
-        return `${plural(count, 'leads', 'lead')} ${key} ${value}`;
-      if (key === 'node') return `${plural(count, 'is', 'are')} on ${value}`;
-      return `${plural(count, 'has', 'have')} the ${key} ${value}`;
+      if (listPath === 'members' && key === 'role' && value === 'voter') return plural(subjectCount, 'votes', 'vote');
+      if (key === 'state' || key === 'status') return `${plural(subjectCount, 'is', 'are')} ${value}`;
+      if (listPath === 'databases.replicas' && key === 'kind' && nounKinds.includes(value))
+        return plural(subjectCount, `is a ${value}`, `are ${value}s`);
+      if (listPath === 'databases.replicas' && key === 'leader')
+        return `${plural(subjectCount, 'follows', 'follow')} ${value}`;
+      if (listPath === 'links' && (key === 'from' || key === 'to'))
+        return `${plural(subjectCount, 'leads', 'lead')} ${key} ${value}`;
+      if (key === 'node') return `${plural(subjectCount, 'is', 'are')} on ${value}`;
+      return `${plural(subjectCount, 'has', 'have')} the ${key} ${value}`;
     }),
   );
 }

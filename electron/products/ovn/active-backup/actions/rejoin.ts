@@ -44,29 +44,29 @@ export const rejoinAsBackupAction = nodeAction({
     parameters: [forceParameter],
     loses: 'With Force, the rows that only this node has. They are kept in a file on it.',
   },
-  plan,
+  plan: planRejoin,
 });
 
 /**
- * Plans the rejoin of a former active node. Its servers are first held: made read-only backups of a source that does
- * not exist, so that they keep their rows. The steps are:
+ * Plans the rejoin of a former active node. Its servers are first *held*: they become backups of a source that does not
+ * exist, so that they refuse writes but keep their rows. The steps are:
  * 1. Bring the node back without its network, if it is stopped, paused or cut.
  * 2. Hold its servers, now and for their next start, and stop its northd.
  * 3. Reconnect the node, and check that the active servers lack none of its writes. With `force`, save its rows to a
  *    file.
  * 4. Let its servers replicate from the active ones, and wait until they are in sync.
  */
-function plan(request: NodeActionRequest): readonly Step[] {
+function planRejoin(request: NodeActionRequest): readonly Step[] {
   const { node } = request;
   const view = requireActiveBackupView(request);
-  const sources = activeBackupDatabases.map((database) => ({
+  const activeNodePerDatabase = activeBackupDatabases.map((database) => ({
     database,
     source: getOtherActiveNode(view, database, node),
   }));
   const servers = activeBackupDatabases.map((database) => ({ node, database }));
   const databaseViews = activeBackupDatabases.map((database) => findOvnDatabaseView(view, database));
   const replicas = databaseViews.flatMap((database) => findReplica(database, node) ?? []);
-  // `willReturnAsPrimary` is only false for a server that is known to be a backup.
+  // A server whose role is unknown (null) may have been active.
   const mayHaveBeenActive = replicas.some(
     (replica) => willReturnAsPrimary(replica) !== false || isHeldReadOnly(replica),
   );
@@ -75,56 +75,59 @@ function plan(request: NodeActionRequest): readonly Step[] {
       field: 'node',
       fix: 'Start it, or change its source if it does not replicate.',
     });
-  // Steps 1 (`wake`) and 3 (`reconnect`). Null if the node runs and is connected.
+  // Has the steps that bring the node back and reconnect it. Null if the node runs and is connected.
   const restartPlan = planIsolatedRestart(request, databaseViews, {
-    file: { path: ovnCentralOptionsFile, mode: 0o644, edit: (text) => `${text}\n${heldOptions}\n` },
+    file: { path: ovnCentralOptionsFile, mode: 0o644, edit: (text) => `${text}\n${startHeldOptionsLine}\n` },
   });
-  if (restartPlan === null && !view.nodes.some(({ name, state }) => name === node && state === 'running'))
+  const isNodeRunning = view.nodes.some(({ name, state }) => name === node && state === 'running');
+  if (restartPlan === null && !isNodeRunning)
     throw new LabError('node/not-running', `${node} does not run.`, { field: 'node', fix: `Start ${node}.` });
-  const sourceNames = formatList([...new Set(sources.map(({ source }) => source))]);
-  const [nb = null, sb = null] = sources.map(({ source }) => getActiveBackupNode(request, source));
+  const activeNodeNames = formatList([...new Set(activeNodePerDatabase.map(({ source }) => source))]);
+  const [nbSource = null, sbSource = null] = activeNodePerDatabase.map(({ source }) =>
+    getActiveBackupNode(request, source),
+  );
   const needsServerStart =
     restartPlan?.startsServers !== true && !databaseViews.every((database) => respondsWithRole(database, node));
-  const saveSteps = sources.map(({ database, source }) => ({
+  const saveRowsSteps = activeNodePerDatabase.map(({ database, source }) => ({
     ...saveRowsStep([{ node, database }], source),
     id: `save-${database.id}`,
   }));
   return [
     ...(restartPlan?.wake ?? []),
-    ...(restartPlan?.startsServers === true ? [respondStep(node)] : []),
+    ...(restartPlan?.startsServers === true ? [waitForServersStep(node)] : []),
     commandsStep('save-held', `Keep ${node} from starting as active`, [
       [
-        { ...on(node, 'tee', '-a', ovnCentralOptionsFile), stdin: [heldOptions] },
+        { ...on(node, 'tee', '-a', ovnCentralOptionsFile), stdin: [startHeldOptionsLine] },
         ...(needsServerStart ? [startWithSavedOptions(node)] : []),
       ],
     ]),
-    // This step has no rollback, unlike in a promotion: another server is already active, so a failure must not let
-    // this one accept writes again.
+    // Only the commands of `holdWritesStep` are used, without its rollback. Another server is already active, so a
+    // failure must not let this one accept writes again.
     commandsStep('hold', `Refuse writes on ${node}`, [
       ...holdWritesStep(servers).chains,
       [awaitStart(node), stopNorthd(node)],
     ]),
     ...(restartPlan === null ? [] : [restartPlan.reconnect]),
     procedureStep('compare', `Check what only ${node} has`, async (operator) => {
-      const lostWrites = await runGuard(operator, {
-        changes: sources.flatMap(({ database, source: survivor }) =>
+      const lostWritesNote = await runGuard(operator, {
+        changes: activeNodePerDatabase.flatMap(({ database, source: survivor }) =>
           view.databases
             .filter(({ id }) => id === database.id)
             .map((one) => ({ does: 'replace', database: one, source: node, survivor }) as const),
         ),
         comparer: formerActiveComparer,
         consent: getActionConsent('rejoin', request),
-        advice: `${node} keeps its rows, and can only be read. Add them on ${sourceNames} first.`,
+        advice: `${node} keeps its rows, and can only be read. Add them on ${activeNodeNames} first.`,
       });
-      return lostWrites ?? `${sourceNames} lacks no write of ${node}.`;
+      return lostWritesNote ?? `${activeNodeNames} lacks no write of ${node}.`;
     }),
-    ...(request.settings['force'] === true ? saveSteps : []),
+    ...(request.settings['force'] === true ? saveRowsSteps : []),
     commandsStep(
       'follow',
-      `Let ${node} replicate from ${sourceNames}`,
+      `Let ${node} replicate from ${activeNodeNames}`,
       [
         [
-          ...sources.flatMap(({ database, source }) => [
+          ...activeNodePerDatabase.flatMap(({ database, source }) => [
             ovsdbServerCommand(
               node,
               database,
@@ -134,7 +137,7 @@ function plan(request: NodeActionRequest): readonly Step[] {
             // A backup only connects to its new source when its excluded tables are set (see `buildRepointCommands`).
             ovsdbServerCommand(node, database, 'set-sync-exclude-tables', ''),
           ]),
-          saveRoles(node, { nb, sb }, null),
+          saveRoles(node, { nb: nbSource, sb: sbSource }, /* northd */ null),
         ],
       ],
       { noWayBack: { mustFinish: true } },
@@ -142,13 +145,13 @@ function plan(request: NodeActionRequest): readonly Step[] {
     {
       kind: 'wait',
       id: 'settled',
-      title: `Wait until ${node} replicates from ${sourceNames}`,
+      title: `Wait until ${node} replicates from ${activeNodeNames}`,
       node,
       timeout: 30_000,
       unmet: (latestView) =>
         latestView.databases.flatMap((database) => {
-          const missing = describeUnsyncedBackup(database, node);
-          return missing === null ? [] : [`${database.short} on ${node}: ${missing}`];
+          const syncProblem = describeUnsyncedBackup(database, node);
+          return syncProblem === null ? [] : [`${database.short} on ${node}: ${syncProblem}`];
         })[0] ?? null,
       script: syncStatusCommands(node),
     },
@@ -156,10 +159,10 @@ function plan(request: NodeActionRequest): readonly Step[] {
 }
 
 /**
- * A line for the saved options, with which both servers start read-only, as backups of a source that does not exist.
- * ovn-ctl joins the options into `PROTO:ADDR:PORT`.
+ * A line for ovn-central's options file, which makes both servers start held. ovn-ctl joins the options into
+ * `PROTO:ADDR:PORT`.
  */
-const heldOptions = `OVN_CTL_OPTS="${activeBackupDatabases
+const startHeldOptionsLine = `OVN_CTL_OPTS="${activeBackupDatabases
   .flatMap(({ id }) => [
     `--db-${id}-sync-from-proto=unix`,
     `--db-${id}-sync-from-addr=${nonexistentSocket}`,
@@ -168,17 +171,17 @@ const heldOptions = `OVN_CTL_OPTS="${activeBackupDatabases
   .join(' ')}"`;
 
 /** A step that waits until both servers of a node report their roles. */
-const respondStep = (node: string): Step => ({
+const waitForServersStep = (node: string): Step => ({
   kind: 'wait',
   id: 'responds',
   title: `Wait until the servers of ${node} respond`,
   node,
   timeout: 30_000,
   unmet: (view) => {
-    const unresponsive = activeBackupDatabases.find(
+    const unresponsiveDatabase = activeBackupDatabases.find(
       (database) => !respondsWithRole(findOvnDatabaseView(view, database), node),
     );
-    return unresponsive === undefined ? null : `${unresponsive.short} on ${node} does not respond`;
+    return unresponsiveDatabase === undefined ? null : `${unresponsiveDatabase.short} on ${node} does not respond`;
   },
   script: [],
 });
@@ -189,14 +192,15 @@ const respondStep = (node: string): Step => ({
  */
 function getOtherActiveNode(view: LabView, database: OvnDatabase, node: string): string {
   const [source, secondActiveNode] = listActiveNodes(view, database).filter((one) => one !== node);
-  const refuse = (why: string, fix: string) =>
+  const createRefusal = (why: string, fix: string) =>
     new LabError('input/invalid', `${node} cannot become a backup, because ${why} for ${database.short}.`, {
       field: 'node',
       fix,
     });
-  if (source === undefined) throw refuse('no other server is active', `Promote a backup for ${database.short} first.`);
+  if (source === undefined)
+    throw createRefusal('no other server is active', `Promote a backup for ${database.short} first.`);
   if (secondActiveNode !== undefined)
-    throw refuse(`both ${source} and ${secondActiveNode} are active`, 'Repair the split first.');
+    throw createRefusal(`both ${source} and ${secondActiveNode} are active`, 'Repair the split first.');
   refuseCutSource(view.name, findOvnDatabaseView(view, database), node, source);
   return source;
 }

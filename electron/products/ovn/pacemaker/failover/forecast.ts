@@ -9,39 +9,42 @@ export interface FailoverObstacle {
   /** What Pacemaker would do, as a phrase that follows "Pacemaker would", e.g. `promote no server`. */
   readonly predictedAction: string;
   /**
-   * A minimal set of repairs with which the same simulation succeeds. Empty if nothing has to be changed, because a
-   * server only has to start. Null if the cause is not known.
+   * A minimal set of configuration changes that removes the obstacle. Empty if none is needed, because a server only
+   * has to start. Null if the cause is not known.
    */
   readonly repairs: readonly ConfigurationRepair[] | null;
   /** The message in which Pacemaker gives a reason. */
   readonly quote?: Quote;
 }
 
-/** What would happen if the nodes in `lostNodes` failed. It has either `active` or `obstacle`. */
+/**
+ * What would happen if the nodes in `lostNodes` failed. It has `activeNode` if clients could still write, and otherwise
+ * `obstacle`.
+ */
 export interface SimulatedLoss {
   readonly lostNodes: readonly string[];
-  /** The promoted node afterwards. Null if several have the same score. */
+  /** The node that is promoted afterwards. Null if several nodes have the same promotion score. */
   readonly active?: string | null;
   readonly obstacle?: FailoverObstacle;
 }
 
 /**
- * What Pacemaker would do after node failures, in one state of a cluster. It does not consider that the quorum can be
- * lost.
+ * What Pacemaker would do after node failures, starting from the cluster's present state. The forecast ignores that the
+ * quorum can be lost.
  */
 export interface FailoverForecast {
-  /** The promoted node in that state. Null if clients could not write. */
+  /** The node that is promoted now. Null if clients cannot write. */
   readonly active: string | null;
   /** Why Pacemaker will not restore writes. Null if clients can write, or if Pacemaker is about to restore them. */
   readonly currentObstacle: FailoverObstacle | null;
   /**
-   * The simulated losses: each online node alone, and the active one together with its successors. Empty if none is
-   * active.
+   * The simulated losses: each online node alone, and the active node together with the nodes that would succeed it.
+   * Empty if no node is active.
    */
   readonly losses: readonly SimulatedLoss[];
-  /** The online nodes that get no server, or could not take over even if no other was left. */
+  /** The backups on which Pacemaker would run no server, or which it would not promote even as the last node. */
   readonly passedOver: readonly { readonly node: string; readonly obstacle: FailoverObstacle }[];
-  /** Every setting or failure that could be reverted, whether it blocks a failover or not. */
+  /** A repair for every setting or recorded failure that could be reverted, whether it blocks a failover or not. */
   readonly repairs: readonly ConfigurationRepair[];
   /** Whether the configuration has rules with dates, so that the forecast can change although the cluster does not. */
   readonly dependsOnTime: boolean;
@@ -49,9 +52,7 @@ export interface FailoverForecast {
 
 export interface ForecastOptions {
   readonly runQuery: ClusterQueryRunner;
-  /**
-   * The node on which queries run if they name none. `mon` is the state of the cluster as `crm_mon` reports it there.
-   */
+  /** The node on which queries run by default, and on which `crm_mon` has reported the cluster's state. */
   readonly node: string;
   readonly mon: CrmMon;
   /** The resource that manages the databases. */
@@ -59,10 +60,9 @@ export interface ForecastOptions {
 }
 
 /**
- * The maximum number of possible repairs for which a cause is searched. With more, the search would keep a node busy
- * for too long.
+ * With more possible repairs than this, `findCause` gives up, because the search would keep a node busy for too long.
  */
-const maxRepairs = 24;
+const maxRepairsToSearch = 24;
 
 /**
  * Simulates with `crm_simulate` what Pacemaker would do without each node, and finds out what blocks a failover. If
@@ -74,90 +74,89 @@ const maxRepairs = 24;
  */
 export async function forecastFailovers({ runQuery, node, mon, resource }: ForecastOptions): Promise<FailoverForecast> {
   const { stdout: cib } = await runRequiredQuery(runQuery, { label: 'cib', words: ['cibadmin', '--query', '--local'] });
-  const online = mon.nodes.filter((one) => one.online).map(({ name }) => name);
-  const scheduler = new PacemakerScheduler({ runQuery, node, resource, online, cib });
+  const onlineNodes = mon.nodes.filter((one) => one.online).map(({ name }) => name);
+  const scheduler = new PacemakerScheduler({ runQuery, node, resource, online: onlineNodes, cib });
   const commonFields = { repairs: scheduler.repairs, dependsOnTime: cib.includes('<date_expression') };
-  // Has `active`, the promoted node, if clients can write with the present placement of resources.
-  const currentOutcome = scheduler.judge(
+  const currentPlacement = scheduler.judge(
     mon.instances.flatMap(({ id, role, nodes }) =>
-      nodes.filter((one) => online.includes(one)).map((one) => ({ resource: id, node: one, role })),
+      nodes.filter((one) => onlineNodes.includes(one)).map((one) => ({ resource: id, node: one, role })),
     ),
   );
   const simulateLoss = async (nodes: readonly string[]): Promise<SimulatedLoss> => {
-    const without = nodes.toSorted();
-    const outcome = await scheduler.simulateFailure(without);
-    if (outcome.works) return { lostNodes: without, active: outcome.isTie ? null : outcome.active };
+    const lostNodes = nodes.toSorted();
+    const outcome = await scheduler.simulateFailure(lostNodes);
+    if (outcome.works) return { lostNodes: lostNodes, active: outcome.isTie ? null : outcome.active };
     return {
-      lostNodes: without,
+      lostNodes: lostNodes,
       obstacle: {
         predictedAction: outcome.predictedAction,
-        ...(await findCause(scheduler, without, ({ works }) => works)),
+        ...(await findCause(scheduler, lostNodes, ({ works }) => works)),
       },
     };
   };
-  if (!('active' in currentOutcome))
+  const canWriteNow = 'active' in currentPlacement;
+  if (!canWriteNow)
     return {
       ...commonFields,
       active: null,
-      currentObstacle: (await simulateLoss([])).obstacle ?? null,
+      currentObstacle: (await simulateLoss(/* lost nodes */ [])).obstacle ?? null,
       losses: [],
       passedOver: [],
     };
 
-  const { active } = currentOutcome;
-  const losses = online.length < 2 ? [] : await Promise.all(online.map((one) => simulateLoss([one])));
+  const { active } = currentPlacement;
+  const losses = onlineNodes.length < 2 ? [] : await Promise.all(onlineNodes.map((one) => simulateLoss([one])));
   // Follow the order of succession: lose the active node, then also its successor, and so on.
   const succession = [active];
-  while (succession.length < online.length) {
+  while (succession.length < onlineNodes.length) {
     const outcome = await scheduler.simulateFailure(succession.toSorted());
     if (succession.length > 1) losses.push(await simulateLoss(succession));
     if (!outcome.works) break;
     succession.push(outcome.active);
   }
-  const backups = online.filter((one) => one !== active);
+  const backups = onlineNodes.filter((one) => one !== active);
   // A backup has an obstacle if Pacemaker would run no server on it, or would not promote it even as the last node.
   const findObstacle = async (backup: string): Promise<FailoverObstacle | undefined> => {
     const runsServerOnBackup = ({ servingNodes }: SchedulerOutcome) => servingNodes.includes(backup);
     const hasServer = mon.instances.some(({ id, nodes }) => id === resource && nodes.includes(backup));
     if (!hasServer && !runsServerOnBackup(await scheduler.simulateFailure([])))
       return { predictedAction: 'run no server there', ...(await findCause(scheduler, [], runsServerOnBackup)) };
-    return succession.includes(backup)
-      ? undefined
-      : (await simulateLoss(online.filter((one) => one !== backup))).obstacle;
+    if (succession.includes(backup)) return undefined;
+    const allOtherNodes = onlineNodes.filter((one) => one !== backup);
+    return (await simulateLoss(allOtherNodes)).obstacle;
   };
   const obstacles = await Promise.all(backups.map(findObstacle));
-  const passedOver = backups.flatMap((backup, index) => {
+  const blockedBackups = backups.flatMap((backup, index) => {
     const obstacle = obstacles[index];
     return obstacle === undefined ? [] : [{ node: backup, obstacle }];
   });
-  return { ...commonFields, active, currentObstacle: null, losses, passedOver };
+  return { ...commonFields, active, currentObstacle: null, losses, passedOver: blockedBackups };
 }
 
 /**
- * Finds the cause of an unwanted outcome, as a minimal set of repairs. A repair reverts one setting or failure in a
- * copy of Pacemaker's configuration (the CIB). The search starts with all repairs, and drops each one that is not
- * needed for the expected outcome.
+ * Finds the cause of an unwanted outcome, as a minimal set of repairs. A repair reverts one setting or recorded failure
+ * in a copy of the CIB. The search starts with all repairs, and drops each one that is not needed for the wanted
+ * outcome.
  */
 async function findCause(
   scheduler: PacemakerScheduler,
-  without: readonly string[],
-  isExpected: (outcome: SchedulerOutcome) => boolean,
+  lostNodes: readonly string[],
+  isWantedOutcome: (outcome: SchedulerOutcome) => boolean,
 ): Promise<Omit<FailoverObstacle, 'predictedAction'>> {
-  const { quotes } = await scheduler.simulateFailure(without);
-  const firstQuoteField = ([quote]: readonly Quote[]) => (quote === undefined ? {} : { quote });
+  const { quotes } = await scheduler.simulateFailure(lostNodes);
+  const withFirstQuote = (repairs: FailoverObstacle['repairs'], [quote]: readonly Quote[]) =>
+    quote === undefined ? { repairs } : { repairs, quote };
   const areSufficient = async (repairs: readonly ConfigurationRepair[]) =>
-    isExpected(await scheduler.simulateAfterRepairs(without, repairs));
+    isWantedOutcome(await scheduler.simulateAfterRepairs(lostNodes, repairs));
   let neededRepairs = scheduler.repairs;
-  if (neededRepairs.length > maxRepairs || !(await areSufficient(neededRepairs)))
-    return { repairs: null, ...firstQuoteField(quotes) };
+  if (neededRepairs.length > maxRepairsToSearch || !(await areSufficient(neededRepairs)))
+    return withFirstQuote(null, quotes);
   for (const repair of scheduler.repairs.toReversed()) {
     const withoutThisRepair = neededRepairs.filter((one) => one !== repair);
     if (await areSufficient(withoutThisRepair)) neededRepairs = withoutThisRepair;
   }
   // Messages that Pacemaker still prints after the repairs are about something else.
-  const unrelatedQuotes = (await scheduler.simulateAfterRepairs(without, neededRepairs)).quotes;
-  return {
-    repairs: neededRepairs,
-    ...firstQuoteField(quotes.filter(({ text }) => !unrelatedQuotes.some((one) => one.text === text))),
-  };
+  const unrelatedQuotes = (await scheduler.simulateAfterRepairs(lostNodes, neededRepairs)).quotes;
+  const relatedQuotes = quotes.filter(({ text }) => !unrelatedQuotes.some((one) => one.text === text));
+  return withFirstQuote(neededRepairs, relatedQuotes);
 }

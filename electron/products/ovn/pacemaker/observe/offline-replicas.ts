@@ -4,20 +4,22 @@ import { unknownCause } from '../../../../core/recipes/causes.ts';
 import { chooseBestReport, type NodeReport } from './node-reports.ts';
 
 /**
- * Marks as impaired the replicas on nodes that respond, but that Pacemaker does not count as online. Such a node keeps
- * its vote as long as Corosync has it as a member (votequorum(5)). Stopped or disconnected nodes are left alone,
- * because the engine's state explains them better.
+ * Marks a replica as impaired if its node responds, but Pacemaker does not count that node as online. Such a node keeps
+ * its vote as long as it is a member of Corosync (votequorum(5)). Stopped or disconnected nodes are left alone, because
+ * the engine's state explains them better.
  */
 export function markOfflineReplicas(database: DatabaseView, reports: readonly NodeReport[]): DatabaseView {
-  const bestView = chooseBestReport(reports)?.clusterView;
+  const clusterState = chooseBestReport(reports)?.clusterView;
   const replicas = database.replicas.map((replica) => {
     const report = reports.find(({ node }) => node === replica.node);
-    const status = bestView?.pacemaker?.nodes.find(({ name }) => name === replica.node)?.status ?? 'online';
-    if (report?.answers !== true || report.cut || !/^(?:OFFLINE|UNCLEAN|pending)/.test(status)) return replica;
-    const hasVote = bestView?.corosync?.members.some(({ name }) => name === replica.node) === true;
-    // Corosync's replica is unaffected while the node votes, and an active server still accepts writes.
-    const isExempt = database.protocol === 'corosync' ? hasVote : replica.leads === true;
-    return isExempt ? replica : { ...replica, impaired: explainOffline(report, status, hasVote) };
+    const status = clusterState?.pacemaker?.nodes.find(({ name }) => name === replica.node)?.status ?? 'online';
+    const isOffline = /^(?:OFFLINE|UNCLEAN|pending)/.test(status);
+    if (report?.answers !== true || report.cut || !isOffline) return replica;
+    const hasVote = clusterState?.corosync?.members.some(({ name }) => name === replica.node) === true;
+    // Corosync's membership is modelled as a database too, whose replica works as long as the node votes. In the other
+    // databases, an active server still accepts writes.
+    const stillWorks = database.protocol === 'corosync' ? hasVote : replica.leads === true;
+    return stillWorks ? replica : { ...replica, impaired: explainOffline(report, status, hasVote) };
   });
   return { ...database, replicas };
 }
