@@ -41,13 +41,11 @@
   let { shell }: Props = $props();
   setShell(untrack(() => shell));
 
-  /**
-   * The content of the options dialog: a recipe, the prefilled request (`asked`), and an optional introduction
-   * (`lead`).
-   */
+  /** The content of the dialog with the options of a deploy. */
   interface OptionsDialogContent {
     readonly recipe: RecipeCard;
     readonly asked: Partial<LabRequest>;
+    /** An introductory sentence. */
     readonly lead?: string;
   }
   let isPaletteOpen = $state(false);
@@ -55,28 +53,30 @@
   let isKeyListOpen = $state(false);
   /** The manual page that is open, or null while the manual is closed. */
   let manualPage = $state<string | null>(null);
-  /** The heading that the manual opens at, or `''`. */
+  /** The heading at which the manual opens, or `''` for the top of the page. */
   let anchor = $state('');
-  let options = $state.raw<OptionsDialogContent | null>(null);
+  let optionsDialog = $state.raw<OptionsDialogContent | null>(null);
   /** The lab whose script dialog is open, or null. */
   let scriptLab = $state<string | null>(null);
   /** The content of the dialog with the files that a lab was deployed with, or null while it is closed. */
-  let documents = $state.raw<{ readonly lab: string; readonly recipe: RecipeCard; readonly file?: string } | null>(
-    null,
-  );
+  let documentsDialog = $state.raw<{
+    readonly lab: string;
+    readonly recipe: RecipeCard;
+    readonly file?: string;
+  } | null>(null);
   /** The lab of the run that the run page shows. The route has only the id of the run. */
   let runLab = $state<string | null>(null);
-  let home = $state<ReturnType<typeof Home> | null>(null);
+  let homeComponent = $state<ReturnType<typeof Home> | null>(null);
 
   const route = $derived(shell.router.route);
   const lab = $derived.by(() => {
     if (route.page === 'lab') return route.lab;
     return route.page === 'run' ? runLab : null;
   });
-  const summary = $derived(lab === null ? undefined : shell.stores.lab(lab));
+  const labSummary = $derived(lab === null ? undefined : shell.stores.lab(lab));
   /** The label in the top bar with the lab's recipe, size and engine target. */
-  const chip = $derived(
-    summary === undefined ? null : words.top.chip(summary.recipeTitle, summary.nodes.length, summary.place),
+  const labChipText = $derived(
+    labSummary === undefined ? null : words.top.chip(labSummary.recipeTitle, labSummary.nodes.length, labSummary.place),
   );
 
   // Offers the command palette's actions that are available on every page.
@@ -85,7 +85,7 @@
       buildGlobalPaletteActions(
         shell,
         {
-          options: (recipe) => (options = { recipe, asked: {} }),
+          options: (recipe) => (optionsDialog = { recipe, asked: {} }),
           script: (name) => (scriptLab = name),
           documents: showDocuments,
           importFile: () => runOnHome((page) => page.pickFile()),
@@ -113,7 +113,7 @@
   $effect(() => {
     if (route.page !== 'link' || shell.stores.recipes === null) return;
     const recipe = shell.stores.recipe(route.asked.recipe);
-    if (recipe !== undefined) options = { recipe, asked: route.asked, lead: words.options.fromLink };
+    if (recipe !== undefined) optionsDialog = { recipe, asked: route.asked, lead: words.options.fromLink };
     shell.router.replace({ page: 'home' });
   });
 
@@ -127,19 +127,20 @@
     // missing from the list can then still exist.
     if (!shell.canDeploy || shell.stores.labs === null) return;
     const names = shell.stores.labs.map(({ name }) => name);
-    for (const gone of knownLabs.filter((name) => !names.includes(name))) {
-      removeStored(sessionStorage, gone, 'dock');
-      removeStored(localStorage, gone, 'walkthrough');
+    for (const destroyedLab of knownLabs.filter((name) => !names.includes(name))) {
+      removeStored(sessionStorage, destroyedLab, 'dock');
+      removeStored(localStorage, destroyedLab, 'walkthrough');
     }
     knownLabs = names;
   });
 
-  // Report a damaged lab in a toast too, because the notice at the top of Home may be out of sight.
+  // Report a damaged state file in a toast too, because the notice at the top of Home may be out of sight.
   untrack(() => shell.stores).onDamaged(({ name, path }) =>
     shell.toasts.show({ mark: 'warn', title: words.damaged.title(name), note: words.damaged.text(path) }),
   );
 
-  // An open incident is stored repeatedly, so the same storage error recurs. Report each cause only once.
+  // The record of an ongoing incident is stored repeatedly, so the same storage error recurs. Report each cause only
+  // once.
   let reportedCause: string | null = null;
   $effect(() =>
     shell.client.subscribe('notStored', {}, (cause) => {
@@ -151,38 +152,36 @@
 
   // After navigation, move the focus to the main region, so that screen readers start there. Selecting another result
   // does not count as navigation.
-  const getPageKey = (of: typeof route) => JSON.stringify({ ...of, result: undefined });
-  let lastPage = untrack(() => getPageKey(shell.router.route));
+  const getPageKey = (pageRoute: typeof route) => JSON.stringify({ ...pageRoute, result: undefined });
+  let lastPageKey = untrack(() => getPageKey(shell.router.route));
   $effect(() => {
     const page = getPageKey(route);
-    if (page === lastPage) return;
-    lastPage = page;
+    if (page === lastPageKey) return;
+    lastPageKey = page;
     document.getElementById('main')?.focus({ preventScroll: true });
   });
 
-  /** Navigates to Home, and calls `act` with the component once it has rendered. */
-  function runOnHome(act: (page: ReturnType<typeof Home>) => void): void {
+  /** Navigates to Home, and calls `callback` with the component once it has rendered. */
+  function runOnHome(callback: (page: ReturnType<typeof Home>) => void): void {
     shell.router.go({ page: 'home' });
     requestAnimationFrame(() => {
-      if (home !== null) act(home);
+      if (homeComponent !== null) callback(homeComponent);
     });
   }
 
   function showDocuments(labName: string, recipe: RecipeCard, file?: string): void {
-    documents = { lab: labName, recipe, ...(file === undefined ? {} : { file }) };
+    documentsDialog = { lab: labName, recipe, ...(file === undefined ? {} : { file }) };
   }
 
-  /**
-   * Handles the global shortcuts: opening the command palette, moving the focus to the next region, opening the manual,
-   * and (in the last branch) opening the list of keys. In a terminal, only the palette's shortcut works. The shortcut
-   * of the list of keys is a plain character, so it is ignored where the user types text.
-   */
+  /** Handles the global shortcuts. In a terminal, only the palette's shortcut works. */
   function onkeydown(event: KeyboardEvent): void {
     const shortcut = findShortcut('page', event);
     if (shortcut === 'palette') isPaletteOpen = true;
     else if (shortcut === null || event.defaultPrevented || isInsideTerminal(event.target)) return;
     else if (shortcut === 'region') focusNextRegion(document, event.shiftKey);
     else if (shortcut === 'manual') manualPage ??= firstManualPage;
+    // The remaining shortcut opens the list of keys. It is a plain character, so it is ignored where the user types
+    // text.
     else if (handlesPlainKeys(event.target)) return;
     else isKeyListOpen = true;
     event.preventDefault();
@@ -205,7 +204,7 @@
 <div class="app">
   <TopBar
     {...lab === null ? {} : { crumb: lab }}
-    {...chip === null ? {} : { chip }}
+    {...labChipText === null ? {} : { chip: labChipText }}
     {...lab === null ? { engine: shell.stores.engine } : {}}
     onFind={() => (isPaletteOpen = true)}
     onManual={() => (manualPage = firstManualPage)}
@@ -233,26 +232,26 @@
     {/key}
   {:else}
     <Home
-      bind:this={home}
+      bind:this={homeComponent}
       onOpenDeployOptions={(recipe, asked = {}, lead) =>
-        (options = { recipe, asked, ...(lead === undefined ? {} : { lead }) })}
+        (optionsDialog = { recipe, asked, ...(lead === undefined ? {} : { lead }) })}
       onShowScript={(name) => (scriptLab = name)}
     />
   {/if}
 </div>
 <Toasts />
-{#if options !== null}
-  {@const { recipe, asked, lead } = options}
-  <OptionsDialog {recipe} {asked} {...lead === undefined ? {} : { lead }} onClose={() => (options = null)} />
+{#if optionsDialog !== null}
+  {@const { recipe, asked, lead } = optionsDialog}
+  <OptionsDialog {recipe} {asked} {...lead === undefined ? {} : { lead }} onClose={() => (optionsDialog = null)} />
 {/if}
 {#if scriptLab !== null}<ScriptDialog lab={scriptLab} onClose={() => (scriptLab = null)} />{/if}
-{#if documents !== null}
+{#if documentsDialog !== null}
   <DocumentsDialog
-    {...documents}
-    onClose={() => (documents = null)}
+    {...documentsDialog}
+    onClose={() => (documentsDialog = null)}
     onDeploy={(recipe, asked, lead) => {
-      documents = null;
-      options = { recipe, asked, lead };
+      documentsDialog = null;
+      optionsDialog = { recipe, asked, lead };
     }}
   />
 {/if}

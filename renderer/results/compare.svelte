@@ -21,19 +21,23 @@
     /** The result of a drill or an experiment. */
     result: ResultEntry;
     /** All results of the same kind that have figures, including this one. */
-    peers: readonly ResultEntry[];
+    sameKindResults: readonly ResultEntry[];
     /** The entries of the Results list, for all labs. */
-    all: readonly ResultRow[];
-    /** The lab in whose screen the result is shown, or null on the page of all labs. */
+    listRows: readonly ResultRow[];
+    /** The lab whose results screen this is, or null on the screen for all labs. */
     lab: string | null;
   }
-  let { result, peers, all, lab }: Props = $props();
+  let { result, sameKindResults, listRows, lab }: Props = $props();
 
   const { client } = getShell();
+  /** The result when the component was created. Later changes of the prop are ignored. */
   const thisResult = untrack(() => result);
-  const others = $derived(peers.filter(({ id }) => id !== thisResult.id));
-  /** The experiment to compare with. By default, the previous run of the same test, or else the first of the others. */
-  let otherId = $state(untrack(() => (listEarlierRuns(thisResult, peers, 1)[0] ?? others[0])?.id ?? ''));
+  const others = $derived(sameKindResults.filter(({ id }) => id !== thisResult.id));
+  /**
+   * The experiment to compare with. By default, the previous result of the same experiment, or else the first of the
+   * others.
+   */
+  let otherId = $state(untrack(() => (listEarlierRuns(thisResult, sameKindResults, 1)[0] ?? others[0])?.id ?? ''));
   const reports = trackLatestResponse(() =>
     thisResult.kind === 'experiment'
       ? Promise.all([thisResult.id, otherId].map((id) => client.call('experiment.report', { id })))
@@ -41,7 +45,7 @@
   );
 
   function getLabel(peer: ResultEntry): string {
-    const row = all.find(({ id }) => id === peer.id);
+    const row = listRows.find(({ id }) => id === peer.id);
     const variant = peer.kind === 'drill' && peer.figures !== null ? describeDrillVariant(peer.figures) : '';
     return [row?.labText, variant, row?.subject].filter(Boolean).join(' · ');
   }
@@ -51,8 +55,8 @@
   <label class="row">
     {words.compare.other}
     <select bind:value={otherId}>
-      {#each others as one (one.id)}<option value={one.id}>
-          {getLabel(one)} · {formatTimeWithDay(one.at, secondsClock.now)}
+      {#each others as other (other.id)}<option value={other.id}>
+          {getLabel(other)} · {formatTimeWithDay(other.at, secondsClock.now)}
         </option>{/each}
     </select>
   </label>
@@ -61,8 +65,8 @@
 {:else}
   <RunsTable
     accessibleName={words.drill.all}
-    results={peers}
-    detailColumn={[words.drill.which, peers.map(getLabel)]}
+    results={sameKindResults}
+    detailColumn={[words.drill.which, sameKindResults.map(getLabel)]}
     openResultId={thisResult.id}
     {lab}
   />

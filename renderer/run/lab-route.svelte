@@ -13,7 +13,7 @@
   /**
    * The page for a lab's route. What it shows depends on the lab's current run:
    * - A run such as a deploy takes over the screen, with the run page.
-   * - A smaller run, such as an action, appears as a card beside the canvas of the lab screen.
+   * - A smaller run, such as an action, appears as a panel beside the canvas of the lab screen.
    * - The user can set the run page aside, to use a terminal in the lab. The lab screen then has a bar that leads back
    *   to the run.
    */
@@ -29,33 +29,38 @@
   /** The id of a run whose page the user has left to use a terminal in the lab, or null. */
   let setAsideRunId = $state<string | null>(null);
   let latestRun = $state.raw<RunView | null>(null);
-  // Derive primitive values, so that a new list with the same run triggers nothing.
+  // These are primitive values, so that a new list with the same run does not trigger the effects below.
   const runId = $derived(shell.findRun(lab)?.id ?? null);
-  const kind = $derived(shell.findRun(lab)?.kind ?? null);
-  const alwaysShowsCard = $derived(
-    kind === 'action' || kind === 'load-data' || kind === 'prove' || kind === 'experiment',
+  const currentRunKind = $derived(shell.findRun(lab)?.kind ?? null);
+  const alwaysShowsPanel = $derived(
+    currentRunKind === 'action' ||
+      currentRunKind === 'load-data' ||
+      currentRunKind === 'prove' ||
+      currentRunKind === 'experiment',
   );
-  /** Whether the run keeps the lab on the screen, instead of replacing it with the run page. */
-  const staysOnLab = $derived(alwaysShowsCard || kind === 'drill' || isAboutSnapshot(kind));
+  /** Whether the lab screen stays, instead of being replaced by the run page. */
+  const keepsLabScreen = $derived(alwaysShowsPanel || currentRunKind === 'drill' || isAboutSnapshot(currentRunKind));
   const hasFailed = $derived(shell.stores.runs?.some((run) => run.id === runId && run.state === 'failed') === true);
   /**
-   * Whether the run's steps are shown in a card beside the canvas. Taking a snapshot only shows them after a failure.
+   * Whether the run's steps are shown in a panel beside the canvas. Taking a snapshot only shows them after a failure.
    */
-  const showsCard = $derived(alwaysShowsCard || kind === 'restore-snapshot' || (kind === 'take-snapshot' && hasFailed));
-  const cardRunId = $derived(showsCard ? runId : null);
+  const showsPanel = $derived(
+    alwaysShowsPanel || currentRunKind === 'restore-snapshot' || (currentRunKind === 'take-snapshot' && hasFailed),
+  );
+  const panelRunId = $derived(showsPanel ? runId : null);
   const isSetAside = $derived(runId !== null && setAsideRunId === runId);
-  const drillRunId = $derived(kind === 'drill' ? runId : null);
+  const drillRunId = $derived(currentRunKind === 'drill' ? runId : null);
 
-  // A run leaves the list of runs when it ends, but its end must still be shown, so have the shell follow it. Taking a
-  // snapshot is exempt, because a toast reports its end.
+  // A run leaves the list of runs when it ends. The shell remembers the runs that it follows, so that their end is
+  // still shown. Taking a snapshot is exempt, because a toast reports its end.
   $effect(() => {
-    if (runId !== null && kind !== 'take-snapshot') shell.followRun(lab, runId, kind);
+    if (runId !== null && currentRunKind !== 'take-snapshot') shell.followRun(lab, runId, currentRunKind);
   });
 
-  // While the run's page is not shown, subscribe here, because nothing else would notice the end of the run.
+  // While the run page is set aside, subscribe here, because nothing else would notice the end of the run.
   $effect(() => {
     if (setAsideRunId !== null)
-      return shell.client.subscribe('run', { runId: setAsideRunId }, onRun, () => (setAsideRunId = null));
+      return shell.client.subscribe('run', { runId: setAsideRunId }, handleRunUpdate, () => (setAsideRunId = null));
   });
 
   function isAboutSnapshot(runKind: RunKind | null): boolean {
@@ -63,10 +68,10 @@
   }
 
   /**
-   * Handles each update of a run that has the run page. If the run is done, or the user keeps the lab as it is after a
-   * failure (`kept`), this returns to the lab screen.
+   * Handles each update of a run that has the run page. It returns to the lab screen if the run is `done`, or `kept`:
+   * the run has failed, and the user keeps the lab as it is.
    */
-  function onRun(run: RunView): void {
+  function handleRunUpdate(run: RunView): void {
     latestRun = run;
     if (run.state === 'undone' || run.state === 'cancelled') setAsideRunId = null;
     if (run.state !== 'done' && run.state !== 'kept') return;
@@ -80,14 +85,14 @@
   }
 
   /** Sets the run page aside, and opens a terminal on a node. */
-  function onShell(_lab: string, node: string): void {
+  function openTerminal(_lab: string, node: string): void {
     setAsideRunId = runId;
     shell.actions.request(`shell:${node}`);
   }
 </script>
 
-{#if runId !== null && !staysOnLab && !isSetAside}
-  <RunPage {runId} {onRun} {onScript} {onShell} />
+{#if runId !== null && !keepsLabScreen && !isSetAside}
+  <RunPage {runId} onRun={handleRunUpdate} {onScript} onShell={openTerminal} />
 {:else}
   <div class="page">
     {#if isSetAside && latestRun !== null}
@@ -100,7 +105,7 @@
         <Button small onclick={() => (setAsideRunId = null)}>{words.run.showSteps}</Button>
       </div>
     {/if}
-    <Lab {lab} client={shell.client} {onScript} {onDocuments} shownRun={cardRunId} drill={drillRunId} />
+    <Lab {lab} client={shell.client} {onScript} {onDocuments} shownRun={panelRunId} drill={drillRunId} />
   </div>
 {/if}
 

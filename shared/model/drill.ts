@@ -8,7 +8,7 @@ import type { Millis } from './observed.ts';
 export const drillFaults = ['kill', 'pause', 'cut', 'process'] as const;
 export type DrillFault = (typeof drillFaults)[number];
 
-/** The range and default of a drill's timeout, in seconds after the fault. */
+/** The range and the default of a drill's timeout, in seconds after the fault. */
 export const drillTimeoutSeconds = { unit: 's', min: 5, usual: 120, max: 600 } as const;
 
 /** The input of a drill. `target` is the name of a node, or a role (`role-words.ts`). */
@@ -65,6 +65,7 @@ export interface DrillSample {
 
 /** An acknowledged write whose row does not exist any more. */
 export interface LostWrite {
+  /** The write's number in its series. */
   readonly n: number;
   /** When it was acknowledged, in milliseconds after the fault. */
   readonly ms: number;
@@ -103,12 +104,13 @@ export interface PathView {
   /** Ports, e.g. `vm2` and `vm3`. */
   readonly from: string;
   readonly to: string;
-  /** Number of pings since the fault. `answered`: the response arrived before the next ping was sent. */
+  /** The number of pings since the fault. */
   readonly sent: number;
+  /** The number of those whose response arrived before the next ping was sent. */
   readonly answered: number;
   /**
-   * Milliseconds between the answered pings around the longest run of missed ones since the fault. Missing if there is
-   * no such run, or it has not ended.
+   * The longest outage since the fault, in milliseconds: the time between the answered pings before and after it.
+   * Missing if no ping was missed, or the outage has not ended.
    */
   readonly gap?: number;
   /** All pings, including those before the fault. */
@@ -138,16 +140,13 @@ export interface DrillView {
   readonly stoppedAt?: Millis;
   /** The events of the drill, in chronological order. */
   readonly laps: readonly DrillEvent[];
-  /**
-   * The canary's writes. The exception is `lost`, which also lists the lost writes of the clients on the nodes
-   * (`clients`).
-   */
+  /** The counts of the canary's writes. */
   readonly writes: {
     readonly attempted: number;
     readonly acknowledged: number;
     /** Refused, timed out, or there was no server to write to. */
     readonly failed: number;
-    /** Null until the writes were checked. */
+    /** The lost writes of the canary and of all `clients`. Null until the writes were checked. */
     readonly lost: readonly LostWrite[] | null;
     /** When the writes were checked. */
     readonly checkedAt?: Millis;
@@ -163,15 +162,17 @@ export interface DrillView {
   };
   /** The client on each node, which only uses the server there. Missing in results of earlier versions. */
   readonly clients?: readonly DrillClient[];
+  /** For each server, whether it has the canary's last acknowledged row. */
   readonly reads: readonly ReadState[];
   readonly canary: {
     /** The node that it writes from. */
     readonly from: string;
     /** Time between two writes, in ms. */
     readonly every: number;
+    /** Its writes. */
     readonly ticks: readonly DrillSample[];
   };
-  /** Null if the lab has no suitable ports, or `ping` printed nothing. */
+  /** The pings that ran during the drill. Null if the lab has no suitable ports, or `ping` printed nothing. */
   readonly path: PathView | null;
   /**
    * Why the canary's rows could not be removed, or null. Such rows stay until the next drill, or until the lab is
@@ -188,15 +189,16 @@ export interface DrillView {
 
 /**
  * Whether simply starting the broken node would bring it back as a second primary. That happens if another node was
- * promoted by hand. Such a promotion is recognised by `remedy`, which then includes commands to run in a node, and not
- * only engine commands.
+ * promoted by hand.
  */
 export function willReturnActive({
   fault,
   restored,
   remedy,
 }: Pick<DrillView, 'fault' | 'restored' | 'remedy'>): boolean {
-  return fault !== 'process' && !restored && remedy.some(({ on }) => on !== 'engine');
+  // Only after such a promotion does the repair need commands in a node, besides those of the engine.
+  const wasOtherNodePromoted = remedy.some(({ on }) => on !== 'engine');
+  return fault !== 'process' && !restored && wasOtherNodePromoted;
 }
 
 /** Counts the acknowledged writes of all clients. */
@@ -206,7 +208,7 @@ export function countAcknowledgedWrites({ writes, clients = [] }: Pick<DrillView
 
 /** Finds an event by its id. */
 export function findDrillEvent(drill: Pick<DrillView, 'laps'>, id: string): DrillEvent | undefined {
-  return drill.laps.find((lap) => lap.id === id);
+  return drill.laps.find((event) => event.id === id);
 }
 
 const nullableNumber = v.nullable(v.number());
@@ -215,14 +217,18 @@ const nullableNumber = v.nullable(v.number());
 export const storedDrill = v.object({
   lab: v.string(),
   recipe: v.string(),
+  /** How clients reached the servers, e.g. `vip`. */
   way: v.exactOptional(v.string()),
   fault: v.picklist(drillFaults),
+  /** The broken node. */
   node: v.string(),
+  /** Whether that node was the leader. */
   led: v.boolean(),
   at: v.number(),
   outcome: v.picklist(['recovered', 'uninterrupted', 'limit']),
-  /** Milliseconds after the fault until the new leader, and until the first good write. Null if there was none. */
+  /** Milliseconds from the fault to the new leader. Null if there was none. */
   leader: nullableNumber,
+  /** Milliseconds from the fault to the first good write. Null if there was none. */
   write: nullableNumber,
   /** Longest time between two acknowledged writes, in milliseconds. Missing in results of earlier versions. */
   gap: v.exactOptional(nullableNumber),
@@ -235,7 +241,7 @@ export type StoredDrill = v.InferOutput<typeof storedDrill>;
 export function toStoredDrill(drill: DrillView): StoredDrill | null {
   const { lab, recipe, way, fault, target, at, outcome, writes } = drill;
   if (at === null || outcome === null) return null;
-  const ms = (id: string) => findDrillEvent(drill, id)?.ms ?? null;
+  const getEventMs = (id: string) => findDrillEvent(drill, id)?.ms ?? null;
   return {
     lab,
     recipe,
@@ -245,8 +251,8 @@ export function toStoredDrill(drill: DrillView): StoredDrill | null {
     led: target.led,
     at,
     outcome,
-    leader: ms('leader'),
-    write: ms('first-write'),
+    leader: getEventMs('leader'),
+    write: getEventMs('first-write'),
     gap: writes.longestGap,
     lost: writes.lost?.length ?? null,
   };

@@ -9,8 +9,10 @@ export const noRole = 'PENDING';
  * can choose any member names when they form a cluster by hand.
  */
 export function isUnlistedNode({ members }: Pick<LabView, 'members'>, { name, addresses }: NodeView): boolean {
-  if (!members.some(({ answers }) => answers)) return false;
-  return !members.some((member) => {
-    return member.name === name || addresses.some(({ address }) => member.address.startsWith(`${address}:`));
-  });
+  const hasMemberList = members.some(({ answers }) => answers);
+  if (!hasMemberList) return false;
+  const isListed = members.some(
+    (member) => member.name === name || addresses.some(({ address }) => member.address.startsWith(`${address}:`)),
+  );
+  return !isListed;
 }

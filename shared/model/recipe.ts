@@ -4,25 +4,29 @@ import type { WarningCodes } from './warning-codes.ts';
 
 /** The description of a recipe, for Home and the command line. */
 export interface RecipeInfo {
+  /** The recipe's name, e.g. `postgres`. */
   readonly kind: string;
   readonly title: string;
   /** What the product is for, for somebody who has never heard of it. One short sentence. */
   readonly purpose?: string;
   /**
-   * Which program of the lab is Quorate's re-creation, and what is real. Missing if all of it is the product's own
-   * software. Can contain `code`.
+   * Says which program of the lab Quorate has reimplemented, and which are real. Missing if all are the product's own.
+   * Can contain Markdown code spans.
    */
   readonly recreated?: string;
   /** One sentence about its labs. */
   readonly summary: string;
   readonly defaultNodes: number;
-  /** Default: 9. */
+  /** The largest number of nodes in a lab. Default: 9. */
   readonly maxNodes?: number;
   /** False if there are no tunnels between the nodes, although the labs have a logical network. */
   readonly tunnels?: false;
-  /** False if its labs never have objects (`LabView.entities`), so that the canvas does not wait for any. */
+  /**
+   * False if its labs never have entities such as resources (`LabView.entities`), so that the canvas does not wait for
+   * any.
+   */
   readonly objects?: false;
-  /** Default memory limit of a node in MiB. Default: 256. */
+  /** The default memory limit of a node, in MiB. Missing if it is 256. */
   readonly memoryMiB?: number;
   readonly databases: readonly DatabaseInfo[];
   /** Its own warnings, in addition to `genericWarnings`. */
@@ -42,19 +46,20 @@ export interface RecipeInfo {
   readonly canResize: boolean;
   /** Set if its labs have a logical network, which can be drawn and traced (`network/network.ts`). */
   readonly hasNetwork?: true;
-  /** What can happen to the disk of a node. The faults apart from a wipe need the setting `diskFaults`. */
+  /**
+   * Which disk faults a node supports. `can fail` includes wiping, and its other faults need the setting `diskFaults`.
+   */
   readonly disk?: 'can fail' | 'can be wiped';
   /** Actions for running labs, in the order of the menu. */
   readonly actions: readonly ActionInfo[];
-  /**
-   * Title and description of the files that labs are deployed with, e.g. `Preseeds`. Missing if the recipe has no such
-   * files. `none` is the text that explains why a particular lab has none. `where` is the setting that a lab needs in
-   * order to have files.
-   */
+  /** Describes the files that labs are deployed with. Missing if the recipe has no such files. */
   readonly documents?: {
+    /** E.g. `Preseeds`. */
     readonly title: string;
     readonly help: string;
+    /** The text that explains why a particular lab has no files. */
     readonly none?: string;
+    /** The setting that a lab needs in order to have files. */
     readonly where?: SettingCondition;
   };
 }
@@ -65,7 +70,7 @@ export const listingGroups = ['networks', 'databases', 'machines'] as const;
 /** How Home lists a shipped recipe. */
 export interface RecipeListing {
   readonly group: (typeof listingGroups)[number];
-  /** What sets it apart in its group, in at most 42 characters. */
+  /** A tagline that sets it apart in its group, of at most 42 characters. */
   readonly line: string;
 }
 
@@ -133,7 +138,7 @@ export interface ActionInfo {
   readonly on: 'lab' | 'node';
   /** Which node to choose, e.g. `The standby to promote.` Missing if the title says it. */
   readonly whichNode?: string;
-  /** Set if the action can also be started without a node. It says in a sentence what the action does then. */
+  /** Set if the action can also be started without a node: one sentence about what it does then. */
   readonly forAll?: string;
   /**
    * What the action repairs. `server`: it starts a stopped server. `old primary`: it makes an old primary a standby.
@@ -147,7 +152,9 @@ export interface ActionInfo {
   readonly parameters: readonly Parameter[];
   /** The data that will be lost, for the confirmation before it runs. Missing if none will. */
   readonly loses?: string;
-  /** Set if it can have a warning that depends on the state of the lab (`action.caution`). */
+  /**
+   * Set if the action can show a caution that depends on the state of the lab, which the call `action.caution` returns.
+   */
   readonly warns?: true;
   /** The setting that a lab needs for this action. Other labs refuse it (`RecipeAction.check`). */
   readonly where?: SettingCondition;
@@ -156,8 +163,8 @@ export interface ActionInfo {
 /** What a promotion does with the other servers, for its forecast. */
 export interface PromotionBehaviour {
   /**
-   * The states of an old primary in which the promotion demotes or kills it, provided that it is on the same side of
-   * any partition as the promoted node. Empty if Quorate does not know what the promotion's steps do.
+   * The promotion demotes or kills an old primary that is in one of these states, unless a partition separates the two.
+   * Empty if Quorate does not know what the promotion's steps do.
    */
   readonly ends: readonly ('responding' | 'hung' | 'paused')[];
   /** What else it does, in whole sentences. */

@@ -33,15 +33,18 @@ export interface Traits {
   readonly words: RoleWords;
   /**
    * Set if every server reports the list of voters (`servers`). The quorum is then unknown until that list is
-   * available, and a listed server that no longer has a node causes a warning. If this is not set, the voting replicas
-   * are counted as long as there is no list.
+   * available, and a listed server without a node causes a warning. In other databases, the voting replicas are counted
+   * until there is a list.
    */
   readonly listsVoters?: true;
-  /** Set if every voter of the majority accepts writes, and none leads. A `candidate` is then outside the group. */
+  /**
+   * Set if every voter of the majority accepts writes, and none leads. A `candidate` is then a voter outside that
+   * majority.
+   */
   readonly leaderless?: true;
   /**
-   * Set if the voters are configured before the first election. If it is not set, voters are added through a leader, so
-   * a second voter proves that there has been one.
+   * Set if the voters are configured before the first election. Otherwise a leader adds them, so a second voter proves
+   * that there has been a leader.
    */
   readonly startsWithAllVoters?: true;
   /**
@@ -71,7 +74,7 @@ export interface Traits {
 export interface RoleWords {
   /** The replica that accepts writes: `leader`, `primary`, `active`. */
   readonly leader: string;
-  /** The plural of `leader`. Missing if that is an adjective. */
+  /** The plural of `leader`. Missing if `leader` is an adjective, such as `active`. */
   readonly leaders?: string;
   /** Any other replica: `follower`, `standby`, `backup`. Its plural ends with an s. */
   readonly follower: string;
@@ -89,7 +92,7 @@ export interface Ports {
   readonly peers: number;
   /** The port for clients. Missing if it has none. */
   readonly clients?: number;
-  /** The role of the network that clients use instead, in labs that have it. */
+  /** The role of a separate network for clients, in labs that have one. */
   readonly clientNetwork?: string;
 }
 
@@ -114,7 +117,7 @@ export interface Database extends DatabaseInfo {
    * votes.
    */
   readonly promotionNeeds?: readonly string[];
-  /** Set if the failover manager only promotes a backup that is in sync. Otherwise it may choose any that runs. */
+  /** Set if the failover manager only promotes a standby that is in sync. Otherwise it may choose any that runs. */
   readonly promotesInSync?: true;
   /**
    * What the failover manager predicts it would do after the loss of certain nodes. If it predicts a failure for some
@@ -125,7 +128,7 @@ export interface Database extends DatabaseInfo {
    * The other programs without which changes to the database take no effect, e.g. northd. Missing if there are none.
    */
   readonly parts?: readonly NeededPart[];
-  /** How many backups have to confirm a commit. Missing if none has to. */
+  /** How many standbys have to confirm a commit. Missing if none has to. */
   readonly needsFollowers?: NeededFollowers;
   /**
    * The last test write, which Quorate tries as a client without committing it. Missing if none has been tried on the
@@ -161,7 +164,7 @@ export interface Outage {
   readonly initial?: true;
 }
 
-/** The result of a trial write over the route that clients use. */
+/** The result of a test write over the route that clients use. */
 export interface ClientCheck {
   /** The node of the client. */
   readonly from: string;
@@ -201,10 +204,10 @@ export interface Prediction {
   readonly active?: string;
 }
 
-/** The backups that have to confirm a commit. */
+/** The standbys that have to confirm a commit. */
 export interface NeededFollowers {
-  /** With fewer than these, writes fail or wait. */
+  /** With fewer confirmations than this, writes fail or wait. */
   readonly count: number;
-  /** The nodes that can confirm now. Missing if every backup that is in sync can. */
+  /** The nodes that can confirm now. Missing if every standby that is in sync can. */
   readonly among?: readonly string[];
 }

@@ -1,6 +1,6 @@
 /**
- * A potential leader (`centre`) and the voters that it reaches directly. With cut links, a quorum must lie within one
- * such group.
+ * A potential leader, called the centre, and the voters that it reaches directly. With cut links, a quorum must lie
+ * within one such group.
  */
 export interface VoterGroup {
   readonly centre: string;
@@ -9,27 +9,30 @@ export interface VoterGroup {
 }
 
 /**
- * Returns the surviving nodes of the group that is largest after the `lost` nodes fail. A group whose centre is lost
- * does not count.
+ * Returns the surviving nodes of the group that is largest after `lostNodes` fail. A group whose centre is lost does
+ * not count.
  */
-export function findLargestSurvivingGroup(groups: readonly VoterGroup[], lost: readonly string[]): readonly string[] {
+export function findLargestSurvivingGroup(
+  groups: readonly VoterGroup[],
+  lostNodes: readonly string[],
+): readonly string[] {
   return groups
-    .filter(({ centre }) => !lost.includes(centre))
-    .map(({ nodes }) => nodes.filter((node) => !lost.includes(node)))
-    .reduce<readonly string[]>((best, nodes) => (nodes.length > best.length ? nodes : best), []);
+    .filter(({ centre }) => !lostNodes.includes(centre))
+    .map(({ nodes }) => nodes.filter((node) => !lostNodes.includes(node)))
+    .reduce<readonly string[]>((largest, nodes) => (nodes.length > largest.length ? nodes : largest), []);
 }
 
-/** The search's budget, in group members visited, which takes a few milliseconds. Nine voters never exhaust it. */
+/** How many group members the search may visit, which takes a few milliseconds. Nine voters never exhaust it. */
 const searchBudget = 500_000;
 
 /**
- * Returns the smallest number of node failures after which no group has both its centre and `count` nodes left. The
- * search is exponential, so with dozens of voters and many cut links it may give up. The result is then too small,
- * never too large.
+ * Returns the smallest number of node failures that *break* every group: it loses its centre, or has fewer than
+ * `quorumSize` nodes left. The search is exponential, so with dozens of voters and many cut links it may give up. The
+ * result is then too small, never too large.
  */
-export function countFailuresToBreakQuorum(groups: readonly VoterGroup[], count: number): number {
+export function countFailuresToBreakQuorum(groups: readonly VoterGroup[], quorumSize: number): number {
   const totalMembers = groups.reduce((sum, { nodes }) => sum + nodes.length, 0);
-  const lost = new Set<string>();
+  const lostNodes = new Set<string>();
   let budgetSpent = 0;
 
   /**
@@ -38,32 +41,33 @@ export function countFailuresToBreakQuorum(groups: readonly VoterGroup[], count:
    */
   const canBreak = (failuresLeft: number, alreadyTried: readonly string[]): boolean => {
     const intactGroups = groups
-      .filter(({ centre }) => !lost.has(centre))
-      .map(({ centre, nodes }) => ({ centre, nodes: nodes.filter((node) => !lost.has(node)) }))
-      .filter(({ nodes }) => nodes.length >= count);
-    // These groups keep `count` nodes even after all remaining failures, so only the loss of their centre can break
-    // them.
-    const oversizedGroups = intactGroups.filter(({ nodes }) => nodes.length - failuresLeft >= count);
+      .filter(({ centre }) => !lostNodes.has(centre))
+      .map(({ centre, nodes }) => ({ centre, nodes: nodes.filter((node) => !lostNodes.has(node)) }))
+      .filter(({ nodes }) => nodes.length >= quorumSize);
+    // These groups keep `quorumSize` nodes even after all remaining failures, so only the loss of their centre can
+    // break them.
+    const oversizedGroups = intactGroups.filter(({ nodes }) => nodes.length - failuresLeft >= quorumSize);
     if (oversizedGroups.length > failuresLeft || oversizedGroups.some(({ centre }) => alreadyTried.includes(centre)))
       return false;
     // Pick one group that is still intact, and try each failure that could help to break it.
-    const target = oversizedGroups[0] ?? intactGroups[0];
-    if (target === undefined) return true;
+    const groupToBreak = oversizedGroups[0] ?? intactGroups[0];
+    if (groupToBreak === undefined) return true;
     // Giving up counts as success, which errs towards too few failures.
     if (budgetSpent > searchBudget) return true;
-    const otherMembers = oversizedGroups.length > 0 ? [] : target.nodes.filter((node) => node !== target.centre);
-    const choices = [target.centre, ...otherMembers].filter((node) => !alreadyTried.includes(node));
-    return choices.some((node, index) => {
+    const otherMembers =
+      oversizedGroups.length > 0 ? [] : groupToBreak.nodes.filter((node) => node !== groupToBreak.centre);
+    const candidateFailures = [groupToBreak.centre, ...otherMembers].filter((node) => !alreadyTried.includes(node));
+    return candidateFailures.some((node, index) => {
       budgetSpent += totalMembers;
-      lost.add(node);
-      const breaks = canBreak(failuresLeft - 1, [...alreadyTried, ...choices.slice(0, index)]);
-      lost.delete(node);
-      return breaks;
+      lostNodes.add(node);
+      const isBroken = canBreak(failuresLeft - 1, [...alreadyTried, ...candidateFailures.slice(0, index)]);
+      lostNodes.delete(node);
+      return isBroken;
     });
   };
 
   // Try ever larger numbers of failures, until one is enough.
-  let fewest = 0;
-  while (!canBreak(fewest, [])) fewest++;
-  return fewest;
+  let failureCount = 0;
+  while (!canBreak(failureCount, [])) failureCount++;
+  return failureCount;
 }

@@ -5,14 +5,15 @@ import type { LabSubnets } from '../../engines/subnets.ts';
 import { hasContainer, withNodeNames } from './members-without-container.ts';
 
 /**
- * Adds a warning for each member without a container. This happens if an upgrade is interrupted between
- * removing a container and creating the next one, or if a user removes one by hand. Only for recipes that keep
- * the data of their nodes in volumes.
+ * Adds a warning for each member without a container, and marks the lab as incomplete. This happens if an upgrade is
+ * interrupted between removing a container and creating the next one, or if a user removes one by hand. Call it only
+ * for recipes that store the data of their nodes in volumes.
  */
-export function withLostContainers(view: LabView, found: FoundResources, subnets: LabSubnets): LabView {
-  if (view.runId !== null || found.nodes.length === 0) return view;
-  const namesWithContainer = new Set(found.nodes.map(({ node }) => node));
-  for (const member of view.members) if (hasContainer(found, member)) namesWithContainer.add(member.name);
+export function withLostContainers(view: LabView, resources: FoundResources, subnets: LabSubnets): LabView {
+  const isRunInProgress = view.runId !== null;
+  if (isRunInProgress || resources.nodes.length === 0) return view;
+  const namesWithContainer = new Set(resources.nodes.map(({ node }) => node));
+  for (const member of view.members) if (hasContainer(resources, member)) namesWithContainer.add(member.name);
   const lostNames = listCountedNodes(view, subnets).filter((name) => !namesWithContainer.has(name));
   if (lostNames.length === 0) return view;
   return {
@@ -23,14 +24,14 @@ export function withLostContainers(view: LabView, found: FoundResources, subnets
 }
 
 /**
- * Lists the nodes that the cluster counts as members. They come from the product's list of members. If that list does
- * not respond, they come from the servers that the databases list. The result is empty if neither responds.
+ * Lists the nodes that the cluster regards as members. They come from the product's member list or, if the product does
+ * not respond, from the servers that the databases list. The result is empty if those do not respond either.
  */
 export function listCountedNodes(view: LabView, subnets: LabSubnets): readonly string[] {
-  const listed = view.members.some(({ answers }) => answers)
+  const names = view.members.some(({ answers }) => answers)
     ? view.members.map(({ name }) => name)
     : listServerNodes(view, subnets);
-  return [...new Set(listed)].toSorted();
+  return [...new Set(names)].toSorted();
 }
 
 const listServerNodes = (view: LabView, subnets: LabSubnets) =>

@@ -18,10 +18,7 @@ import { nodeAction, type RecipeAction } from './recipe.ts';
 
 /** The product-specific part of recovering from the permanent loss of a quorum, by making one node the only voter. */
 export interface QuorumRecovery {
-  /**
-   * Ids of the databases whose replicas can be compared by their files, even on stopped nodes. `createComparer` returns
-   * the object that compares them.
-   */
+  /** Ids of the databases whose replicas can be compared by their files, even on stopped nodes. */
   readonly comparedByFiles: readonly string[];
   /** Ids of the databases that only hold data that the product recreates, e.g. locks. */
   readonly disposableDatabases: readonly string[];
@@ -31,7 +28,7 @@ export interface QuorumRecovery {
    * other steps run once the lost members are turned off, and run again after an interruption.
    * @throws LabError 'input/invalid' if this node cannot be the survivor
    */
-  steps(request: NodeActionRequest, lost: readonly string[]): readonly Step[];
+  steps(request: NodeActionRequest, lostMembers: readonly string[]): readonly Step[];
 }
 
 /** The action's title and help, which all recipes share. */
@@ -60,33 +57,34 @@ export const recoverQuorumAction = (recovery: QuorumRecovery): RecipeAction =>
     },
     listDeletedNodes: listLostMembers,
     caution: (request) => {
-      const lost = listLostMembers(request);
-      const [are, their] = lost.length === 1 ? ['is', 'its'] : ['are', 'their'];
-      return `${formatList(lost)} ${are} deleted with ${their} data once ${request.node} works alone, so that no second cluster can form. Only what ${request.node} has is kept.`;
+      const lostMembers = listLostMembers(request);
+      const [are, their] = lostMembers.length === 1 ? ['is', 'its'] : ['are', 'their'];
+      return `${formatList(lostMembers)} ${are} deleted with ${their} data once ${request.node} works alone, so that no second cluster can form. Only what ${request.node} has is kept.`;
     },
     plan: (request) => {
-      const lost = listLostMembers(request);
-      const lostWithContainer = lost.filter((one) => request.found.nodes.some(({ node }) => node === one));
-      // `gaveUp` holds the lost members of an earlier attempt that was interrupted.
+      const lostMembers = listLostMembers(request);
+      const lostWithContainer = lostMembers.filter((one) => request.found.nodes.some(({ node }) => node === one));
       const isResumed = request.gaveUp !== undefined;
       if (!isResumed) refuseRecovery(request);
-      refuseOtherPrimary(requireView(request), request.node);
-      const steps = recovery.steps(request, lost);
+      assertNoOtherPrimary(requireView(request), request.node);
+      const productSteps = recovery.steps(request, lostMembers);
       return [
         // An interrupted recovery has already passed the checks, and may have rewritten the survivor's log, which can
         // then no longer be compared.
-        ...(isResumed ? [] : [...steps.filter(isCheckStep), ...compareSteps(recovery, request, lostWithContainer)]),
+        ...(isResumed
+          ? []
+          : [...productSteps.filter(isCheckStep), ...compareSteps(recovery, request, lostWithContainer)]),
         ...turnOffSteps(request, lostWithContainer),
-        ...steps.filter((step) => !isCheckStep(step)),
-        waitUntilAloneStep(request.node, lost),
+        ...productSteps.filter((step) => !isCheckStep(step)),
+        waitUntilAloneStep(request.node, lostMembers),
         ...deleteSteps(lostWithContainer),
       ];
     },
   });
 
 /**
- * Lists the members that the recovery gives up: all other nodes that vote or have a replica. A resumed recovery reuses
- * the list of its first attempt (`gaveUp`).
+ * Lists the members that the recovery abandons: all other nodes that vote or have a replica. A resumed recovery reuses
+ * the list of its first attempt.
  */
 function listLostMembers(request: NodeActionRequest): readonly string[] {
   if (request.gaveUp !== undefined) return request.gaveUp;
@@ -103,8 +101,8 @@ function compareSteps(recovery: QuorumRecovery, request: NodeActionRequest, node
   const { node: survivor } = request;
   const listChanges = (database: DatabaseView, node: string): readonly GuardedChange[] => {
     if (recovery.disposableDatabases.includes(database.id)) return [];
-    // For `replace`, the guard compares the node's replica with the survivor's. A replica that cannot be compared
-    // counts as simply erased.
+    // If the node's replica can be compared, the guard treats it as replaced by the survivor's, and checks that nothing
+    // is lost. Otherwise it treats the replica as erased.
     const canCompare = hasVotes(database) || recovery.comparedByFiles.includes(database.id);
     return canCompare ? [{ does: 'replace', database, source: node, survivor }] : [{ does: 'erase', database, node }];
   };
@@ -117,9 +115,9 @@ function compareSteps(recovery: QuorumRecovery, request: NodeActionRequest, node
   return guardSteps('compare', guardRequest, `Check that ${survivor} has every write`);
 }
 
-const turnOffSteps = ({ found }: NodeActionRequest, lost: readonly string[]): readonly Step[] =>
+const turnOffSteps = ({ found }: NodeActionRequest, lostMembers: readonly string[]): readonly Step[] =>
   found.nodes
-    .filter(({ node, state }) => lost.includes(node) && (state === 'running' || state === 'paused'))
+    .filter(({ node, state }) => lostMembers.includes(node) && (state === 'running' || state === 'paused'))
     .map(({ node }) => ({
       kind: 'node',
       id: `kill:${node}`,
@@ -127,7 +125,7 @@ const turnOffSteps = ({ found }: NodeActionRequest, lost: readonly string[]): re
       timeout: 60_000,
       node,
       action: 'kill',
-      // The addresses only serve the displayed commands, and a kill needs none.
+      // The step only uses addresses to display its commands, and the command for a kill has none.
       addresses: [],
     }));
 
@@ -144,21 +142,27 @@ function deleteSteps(nodes: readonly string[]): readonly Step[] {
  */
 export function refuseRecovery({ found, view, node }: NodeActionRequest): void {
   if (found.nodes.find((one) => one.node === node)?.state !== 'running')
-    throw refusal(`${node} is not running.`, 'Choose a running node.');
+    throw createRefusal(`${node} is not running.`, 'Choose a running node.');
   const runningCount = found.nodes.filter(({ state }) => state === 'running').length;
   const quorumDatabases = view?.databases.filter(hasVotes) ?? [];
   for (const database of quorumDatabases) {
-    // A voter that is blocked, lagging or out of disk space still has its data and can be repaired, so it counts here.
+    // A voter that is blocked, lagging or out of disk space still has its data and can be repaired, so it counts
+    // towards the majority here.
     const databaseIfRepaired = withoutImpairments(database, ['cannot-write', 'blocked', 'behind']);
-    const { state, answering, voters, needed } = getQuorum(databaseIfRepaired);
+    const {
+      state,
+      answering: respondingCount,
+      voters: voterCount,
+      needed: neededCount,
+    } = getQuorum(databaseIfRepaired);
     const hasMajority = state === 'quorum' || state === 'no-leader';
     if (!hasMajority) continue;
-    const voterSummary = `${answering} of ${voters} voters respond, ${needed} are needed`;
+    const voterSummary = `${respondingCount} of ${voterCount} voters respond, ${neededCount} are needed`;
     const practiceAdvice = 'To practise this, kill voters until there is none.';
     // If the quorum is only lost because of an impairment, advise repairing that impairment.
     const actualQuorum = getQuorum(database);
     const [impairment] = actualQuorum.state === 'lost' ? actualQuorum.impaired : [];
-    throw refusal(
+    throw createRefusal(
       `There is still a majority (${voterSummary}).`,
       impairment === undefined ? practiceAdvice : `Repair that first: ${impairment}.`,
     );
@@ -166,11 +170,12 @@ export function refuseRecovery({ found, view, node }: NodeActionRequest): void {
   const isAnyQuorumLost = quorumDatabases.some((database) => getQuorum(database).state === 'lost');
   const areMostNodesRunning = runningCount * 2 > found.nodes.length;
   if (!isAnyQuorumLost && areMostNodesRunning)
-    throw refusal('It is not known yet whether there is a majority.', 'Wait for the response of the nodes.');
+    throw createRefusal('It is not known yet whether there is a majority.', 'Wait for the response of the nodes.');
   for (const database of view?.databases ?? []) {
     const replica = findReplica(database, node);
-    if (replica?.kind === 'spare' || replica?.kind === 'none' || replica?.foreign === true)
-      throw refusal(`${node} has no copy of the database.`, 'Choose a running voter or stand-by.');
+    const isFromOtherCluster = replica?.foreign === true;
+    if (replica?.kind === 'spare' || replica?.kind === 'none' || isFromOtherCluster)
+      throw createRefusal(`${node} has no copy of the database.`, 'Choose a running voter or stand-by.');
   }
 }
 
@@ -178,25 +183,25 @@ export function refuseRecovery({ found, view, node }: NodeActionRequest): void {
  * Refuses if another node is the primary of a database without votes. That primary accepts writes without the quorum,
  * so a comparison with it would be out of date at once.
  */
-function refuseOtherPrimary({ databases }: LabView, node: string): void {
+function assertNoOtherPrimary({ databases }: LabView, node: string): void {
   for (const database of databases.filter((one) => !hasVotes(one))) {
     const primary = getTally(database).leaders.find((one) => one !== node);
     if (primary !== undefined)
-      throw refusal(
+      throw createRefusal(
         `${primary} is still ${getRolePhrases(database).theActive} of ${database.short}.`,
         `Choose ${primary}.`,
       );
   }
 }
 
-const refusal = (message: string, fix: string) => new LabError('input/invalid', message, { field: 'node', fix });
+const createRefusal = (message: string, fix: string) => new LabError('input/invalid', message, { field: 'node', fix });
 
 /** Builds the step that waits until the survivor leads every database without the lost members. */
-function waitUntilAloneStep(node: string, lost: readonly string[]): Step {
-  const checkDatabase = (database: DatabaseView): string | null => {
+function waitUntilAloneStep(node: string, lostMembers: readonly string[]): Step {
+  const describeUnmet = (database: DatabaseView): string | null => {
     const { state, members, leaders } = getQuorum(database);
     if (!hasVotes(database)) return leaders.includes(node) ? null : `${node} does not lead ${database.short} yet`;
-    const stillListed = members.filter((one) => lost.includes(one));
+    const stillListed = members.filter((one) => lostMembers.includes(one));
     if (stillListed.length > 0) return `${database.short} still counts ${formatList(stillListed)}`;
     return state === 'quorum' ? null : `${database.short} has no quorum yet`;
   };
@@ -206,7 +211,7 @@ function waitUntilAloneStep(node: string, lost: readonly string[]): Step {
     title: `Wait until ${node} works without the others`,
     node,
     timeout: 120_000,
-    unmet: ({ databases }) => databases.map(checkDatabase).find((missing) => missing !== null) ?? null,
+    unmet: ({ databases }) => databases.map(describeUnmet).find((unmet) => unmet !== null) ?? null,
     // No shell commands stand for this wait in an exported script.
     script: [],
   };

@@ -2,16 +2,16 @@ import { Duplex } from 'node:stream';
 import { LabError, type ErrorReason } from '../../../shared/errors.ts';
 import type { Millis } from '../../../shared/model/observed.ts';
 
-/**
- * Receives the events of a socket in a node. `at` is the time at which the data arrived in the node, if the relay
- * measured it. `onListening` means that a process listens on the socket's path, and `onAbsent` that none does yet.
- * `close` is called last.
- */
+/** Receives the events of a socket in a node. */
 export interface SocketListener {
-  data(bytes: Uint8Array, at: Millis | null): void;
+  /** @param arrivedAt when the data arrived in the node, or null if the relay did not measure it */
+  data(bytes: Uint8Array, arrivedAt: Millis | null): void;
+  /** Called if a process listens on the socket's path. */
   onListening?(): void;
+  /** Called if no process listens there yet. */
   onAbsent(): void;
-  close(reason: string): void;
+  /** Called last, when the socket has closed. */
+  close(closeReason: string): void;
 }
 
 /** The sending side of a socket in a node. It does nothing after the socket's close has been reported. */
@@ -27,7 +27,7 @@ export const endOfFile = 'end of file';
 const notAcceptedReason = 'no answer';
 
 class SocketError extends LabError {
-  /** @param why the reason as given by the node's kernel or by the relay */
+  /** @param causeText the error as given by the node's kernel or by the relay */
   constructor(
     path: string,
     readonly why: string,
@@ -67,10 +67,12 @@ export function createSocketStream(path: string, open: (listener: SocketListener
   const input = open({
     data: (bytes) => void stream.push(bytes.slice()),
     onAbsent: () => stream.destroy(new SocketError(path, 'nobody listens', 'no-listener')),
-    close: (reason) => {
-      if (reason === endOfFile) stream.push(null);
+    close: (closeReason) => {
+      if (closeReason === endOfFile) stream.push(null);
       else if (!stream.destroyed)
-        stream.destroy(new SocketError(path, reason, reason === notAcceptedReason ? 'no-response' : undefined));
+        stream.destroy(
+          new SocketError(path, closeReason, closeReason === notAcceptedReason ? 'no-response' : undefined),
+        );
     },
   });
   return stream;

@@ -12,13 +12,13 @@ export interface PlainText {
  */
 export function decodeText(bytes: Uint8Array): PlainText {
   const encoding = detectUnicodeEncoding(bytes);
-  const unicode = decodeUnicode(bytes, encoding);
-  const text = normaliseLineEnds(unicode ?? decodeWindows(bytes));
+  const unicodeText = decodeUnicode(bytes, encoding);
+  const text = normaliseLineEnds(unicodeText ?? decodeWindows1252(bytes));
   if (text.includes('\0')) throw new Error('it is not a text file');
-  if (unicode !== null) return { text, note: null };
-  const line = text.split('\n').findIndex((lineText) => nonAscii.test(lineText));
+  if (unicodeText !== null) return { text, note: null };
+  const lineIndex = text.split('\n').findIndex((lineText) => nonAscii.test(lineText));
   const firstNonAsciiWord = /\S*[\u0080-\uffff]\S*/.exec(text)?.[0].slice(0, 40);
-  const note = `It is not in UTF-8, so it was read as Windows-1252: "${firstNonAsciiWord}" in line ${line + 1}. If this is wrong, save the file as UTF-8.`;
+  const note = `It is not in UTF-8, so it was read as Windows-1252: "${firstNonAsciiWord}" in line ${lineIndex + 1}. If this is wrong, save the file as UTF-8.`;
   return { text, note };
 }
 
@@ -30,18 +30,18 @@ export function normaliseLineEnds(text: string): string {
 const nonAscii = /[\u0080-\uffff]/;
 
 /**
- * Detects UTF-16 by its byte order mark, or else by a zero in almost every other byte, which works because the keywords
- * of all Quorate's files are ASCII. Anything else is taken for UTF-8.
+ * Detects UTF-16 by its byte order mark, or else by zeros in most even or most odd bytes. ASCII has such zeros in
+ * UTF-16, and the keywords of all Quorate's files are ASCII. Anything else is taken for UTF-8.
  */
 function detectUnicodeEncoding(bytes: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
   const [first, second] = bytes;
   if (first === 0xff && second === 0xfe) return 'utf-16le';
   if (first === 0xfe && second === 0xff) return 'utf-16be';
-  const start = bytes.subarray(0, 64);
-  const zerosAtEvenOffsets = start.filter((byte, index) => index % 2 === 0 && byte === 0).length;
-  const zerosAtOddOffsets = start.filter((byte, index) => index % 2 === 1 && byte === 0).length;
-  if (zerosAtOddOffsets > start.length / 4 && zerosAtEvenOffsets === 0) return 'utf-16le';
-  return zerosAtEvenOffsets > start.length / 4 && zerosAtOddOffsets === 0 ? 'utf-16be' : 'utf-8';
+  const firstBytes = bytes.subarray(0, 64);
+  const zerosAtEvenOffsets = firstBytes.filter((byte, index) => index % 2 === 0 && byte === 0).length;
+  const zerosAtOddOffsets = firstBytes.filter((byte, index) => index % 2 === 1 && byte === 0).length;
+  if (zerosAtOddOffsets > firstBytes.length / 4 && zerosAtEvenOffsets === 0) return 'utf-16le';
+  return zerosAtEvenOffsets > firstBytes.length / 4 && zerosAtOddOffsets === 0 ? 'utf-16be' : 'utf-8';
 }
 
 /** Decodes the bytes strictly. Returns null if they are not valid in this encoding. */
@@ -60,14 +60,15 @@ function decodeUnicode(bytes: Uint8Array, encoding: string): string | null {
 const windows1252Extras = '€\u0081‚ƒ„…†‡ˆ‰Š‹Œ\u008dŽ\u008f\u0090‘’“”•–—˜™š›œ\u009džŸ';
 
 /**
- * Matches text that is probably not Windows-1252. Languages that use it hardly ever have three different non-ASCII
- * characters in a row, whereas almost every Cyrillic, Greek or Asian word does. It also matches the five bytes that
- * Windows-1252 does not define.
+ * Matches text that is probably not Windows-1252:
+ * - Three non-ASCII characters in a row, unless all three are the same. Western languages hardly ever have that,
+ *   whereas almost every Cyrillic, Greek or Asian word does.
+ * - One of the five bytes that Windows-1252 does not define.
  */
 const otherEncodingPattern = /(?!(.)\1\1)[^\u0000-\u007f]{3}|[\u0080-\u009f]/;
 
 /** Decodes bytes that are not valid Unicode as Windows-1252. @throws Error if they seem to be in another encoding */
-function decodeWindows(bytes: Uint8Array): string {
+function decodeWindows1252(bytes: Uint8Array): string {
   // Each invalid sequence becomes U+FFFD, the replacement character.
   const lossyUtf8 = new TextDecoder().decode(bytes);
   const invalidCount = lossyUtf8.split('\ufffd').length - 1;
@@ -76,12 +77,12 @@ function decodeWindows(bytes: Uint8Array): string {
   if (validNonAsciiCount >= invalidCount) throw createEncodingError(lossyUtf8, /\ufffd/);
   const text = Buffer.from(bytes)
     .toString('latin1')
-    .replaceAll(/[\u0080-\u009f]/g, (letter) => windows1252Extras.charAt(letter.charCodeAt(0) - 0x80));
+    .replaceAll(/[\u0080-\u009f]/g, (character) => windows1252Extras.charAt(character.charCodeAt(0) - 0x80));
   if (otherEncodingPattern.test(text)) throw createEncodingError(text, otherEncodingPattern);
   return text;
 }
 
 function createEncodingError(text: string, offendingPattern: RegExp): Error {
-  const line = text.split(/\r\n?|\n/).findIndex((lineText) => offendingPattern.test(lineText));
-  return new Error(`line ${line + 1} is not in UTF-8. Save the file as UTF-8`);
+  const lineIndex = text.split(/\r\n?|\n/).findIndex((lineText) => offendingPattern.test(lineText));
+  return new Error(`line ${lineIndex + 1} is not in UTF-8. Save the file as UTF-8`);
 }

@@ -6,13 +6,19 @@
  * - A shell variable as the value.
  * - A numeric `token`, which is a timeout of Corosync.
  */
-const afterKeyword =
+const passwordAfterKeywordPattern =
   /((?:(?<![\w-])--?(?!-|(?:no|ask|prompt|with|without|show|reset)-)[\w-]*(?:password|passphrase|secret|token)|[\w.]*_password)[ \t]+(?![-<>])|[\w.-]*(?:password|passwd|passphrase|secret|token)[ \t]*[=:][ \t]*)(?!["']?\$|(?<=token[ \t=:]+)\d+\b)("[^"]*"|'[^']*'|[^\s"';&|)]+)/gi;
-/** Matches SQL's `PASSWORD 'x'`. The quotes stay. */
-const inSql = /(\b(?:PASSWORD|IDENTIFIED BY)\s+')(?<!-password\s+')(?!\$)(?:[^'\n]|'')+(?=')/gi;
-/** Matches the password in a URL, e.g. `postgres://user:x@host`. */
-const inUrl = /(\b[a-z][a-z\d+.-]*:\/\/[^\s:/@]*:)(?!\$)[^\s/'"]+(?=@)/gi;
+/**
+ * Matches the password in SQL's `PASSWORD 'x'` and `IDENTIFIED BY 'x'`, but not in the option `--password 'x'`. Group 1
+ * is the text before it, including the opening quote.
+ */
+const passwordInSqlPattern = /(\b(?:PASSWORD|IDENTIFIED BY)\s+')(?<!-password\s+')(?!\$)(?:[^'\n]|'')+(?=')/gi;
+/** Matches the password in a URL, e.g. `postgres://user:x@host`. Group 1 is the text before it. */
+const passwordInUrlPattern = /(\b[a-z][a-z\d+.-]*:\/\/[^\s:/@]*:)(?!\$)[^\s/'"]+(?=@)/gi;
 
 /** Returns a command or text with `$PASSWORD` in place of each password, so that it can be stored and shown. */
 export const maskPasswords = (text: string): string =>
-  [inUrl, inSql, afterKeyword].reduce((masked, pattern) => masked.replaceAll(pattern, '$1$PASSWORD'), text);
+  [passwordInUrlPattern, passwordInSqlPattern, passwordAfterKeywordPattern].reduce(
+    (masked, pattern) => masked.replaceAll(pattern, '$1$PASSWORD'),
+    text,
+  );

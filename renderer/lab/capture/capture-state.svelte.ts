@@ -14,7 +14,7 @@ export const captureViews = ['packets', 'sequence', 'traffic'] as const;
  */
 export class CaptureState {
   #capture = $state.raw<CaptureView | null>(null);
-  #startingMessage = $state.raw<string | null>(null);
+  #startProgress = $state.raw<string | null>(null);
   #isSaving = $state(false);
   /** The initial values of the capture dialog, or null while it is closed. */
   dialogPreset = $state.raw<CaptureRequest | null>(null);
@@ -32,7 +32,7 @@ export class CaptureState {
   }
   /** The progress message while a new capture is starting, otherwise null. */
   get startProgress(): string | null {
-    return this.#startingMessage;
+    return this.#startProgress;
   }
   get isSaving(): boolean {
     return this.#isSaving;
@@ -45,13 +45,14 @@ export class CaptureState {
   readonly watch = (): (() => void) => {
     let isInitialUpdate = true;
     return this.lab.client.subscribe('capture', { lab: this.lab.name }, ({ capture, starting }) => {
-      const isNew = !isInitialUpdate && capture !== null && capture.id !== untrack(() => this.#capture?.id);
-      [this.#capture, this.#startingMessage, isInitialUpdate] = [capture, starting, false];
-      if (isNew) this.showTab();
+      const isNewCapture = !isInitialUpdate && capture !== null && capture.id !== untrack(() => this.#capture?.id);
+      this.#capture = capture;
+      this.#startProgress = starting;
+      isInitialUpdate = false;
+      if (isNewCapture) this.showTab();
     });
   };
 
-  /** Opens the dialog. */
   open(request: CaptureRequest = { nodes: [] }): void {
     this.dialogPreset = request;
   }
@@ -69,13 +70,14 @@ export class CaptureState {
   async save(): Promise<void> {
     if (this.#capture === null || this.#isSaving) return;
     this.#isSaving = true;
-    await this.shell.attempt(this.#save(this.#capture));
+    await this.shell.attempt(this.#savePcapFile(this.#capture));
     this.#isSaving = false;
   }
 
-  #save({ id, request }: CaptureView): Promise<void> {
-    const name = [this.lab.name, ...(request.nodes.length <= 2 ? request.nodes : [])].join('-');
-    return savePcap(name, (from) => this.lab.client.call('capture.file', { id, from }));
+  #savePcapFile({ id, request }: CaptureView): Promise<void> {
+    const nodesInFileName = request.nodes.length <= 2 ? request.nodes : [];
+    const fileName = [this.lab.name, ...nodesInFileName].join('-');
+    return savePcap(fileName, (offset) => this.lab.client.call('capture.file', { id, from: offset }));
   }
 
   /** Returns the command palette's entries for starting a capture. */

@@ -5,9 +5,9 @@ export const actionWords = {
     item: 'Actions',
     busyNow: 'Another run is changing the lab',
     noneNow: 'No action is available in this state',
-    /** Marks a menu item that opens a dialog with an ellipsis, unless its title is a question. */
+    /** Adds an ellipsis to the title of a menu item that opens a dialog, unless the title is a question. */
     asks: (title: string) => (title.endsWith('?') ? title : `${title}…`),
-    palette: (title: string, on: string) => `${title} on ${on}…`,
+    palette: (title: string, labName: string) => `${title} on ${labName}…`,
     busy: 'another run is changing the lab',
     node: 'Node',
     loses: 'What will be lost',
@@ -15,8 +15,8 @@ export const actionWords = {
     forecast: 'What will happen',
     split: 'This causes split brain',
     anyway: (title: string) => `${title} anyway`,
-    forceOver: (node: string, others: string) =>
-      `Without it, the promotion is refused if ${node} lacks writes of ${others}.`,
+    forceOver: (node: string, comparedNodes: string) =>
+      `Without it, the promotion is refused if ${node} lacks writes of ${comparedNodes}.`,
     cancel: 'Cancel',
     allNodes: 'all nodes',
     caution: 'Before you go on',

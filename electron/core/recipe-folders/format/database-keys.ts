@@ -5,32 +5,36 @@ import { optional, required, section } from '../../../lib/files/shape/section.ts
 import { mapShape, transformShape, shortOrLong } from '../../../lib/files/shape/shape.ts';
 import { lineShape, enumShape, scriptShape, booleanShape, wordShape } from '../../../lib/files/shape/values.ts';
 
-const roleWord = lineShape(24);
-const words = section('`words`', {
+// A `section` is a YAML map with fixed keys, each declared as `required(shape, help)` or
+// `optional(shape, default, help)`. Its `placeholder` is its value if no key is set, and has the type of a parsed
+// value.
+
+const roleNameShape = lineShape(24);
+const roleNamesShape = section('`words`', {
   leader: optional(
-    roleWord,
+    roleNameShape,
     null,
     'The name of the role that accepts writes. Default: `leader`, or `primary` for the kind `primary`.',
   ),
-  leaders: optional(roleWord, null, 'The plural of `leader`, if it is irregular.'),
+  leaders: optional(roleNameShape, null, 'The plural of `leader`, if it is irregular.'),
   follower: optional(
-    roleWord,
+    roleNameShape,
     null,
     'The name of the role of all other replicas. Default: `follower`, or `replica` for the kind `primary`.',
   ),
   term: optional(
-    roleWord,
+    roleNameShape,
     null,
     'The name of the counter that increases with each new leader, e.g. `epoch`. Default: `term`.',
   ),
-  id: optional(roleWord, null, 'The heading for the id of a server. Default: `Server ID`.'),
+  id: optional(roleNameShape, null, 'The heading for the id of a server. Default: `Server ID`.'),
 });
 
-/**
- * Completes the role names that a recipe gives with the defaults for its kind of database. `placeholder` is the value
- * of a section in which no key is set.
- */
-function completeRoleWords(kind: FileDatabase['kind'], givenNames: typeof words.placeholder): ProductRoleNames {
+/** Completes the role names that a recipe gives with the defaults for its kind of database. */
+function completeRoleNames(
+  kind: FileDatabase['kind'],
+  givenNames: typeof roleNamesShape.placeholder,
+): ProductRoleNames {
   const leader = givenNames.leader ?? (kind === 'primary' ? 'primary' : raftRoleNames.leader);
   const term = givenNames.term ?? raftRoleNames.term;
   return {
@@ -44,12 +48,12 @@ function completeRoleWords(kind: FileDatabase['kind'], givenNames: typeof words.
   };
 }
 
-const ports = section('the `ports` of a database', {
+const portsMapShape = section('the `ports` of a database', {
   peers: required(portShape, 'The TCP port for elections and replication.'),
   clients: optional(portShape, null, 'The TCP port for clients.'),
 });
 
-const promotedBy = section('`promotedBy`', {
+const failoverManagerShape = section('`promotedBy`', {
   title: required(lineShape(40), 'The name of the failover manager, the program that promotes a follower.'),
   needs: optional(
     nameShape,
@@ -64,8 +68,7 @@ const promotedBy = section('`promotedBy`', {
 });
 
 /**
- * The schema of one entry under `databases` in `recipe.yaml`. A section is a YAML map with fixed keys, each declared as
- * `required(shape, help)` or `optional(shape, default, help)`. The help texts become the reference manual.
+ * The shape of one entry under `databases` in `recipe.yaml`. The help texts of its keys become the reference manual.
  */
 export const databaseShape = section(
   'a database',
@@ -102,12 +105,12 @@ export const databaseShape = section(
       "The server's program, if it changes `data` with `write` and syncs with `fsync`, and not through `mmap` or asynchronous I/O. Adds the setting `diskFaults`.",
     ),
     user: userKey('the scripts of this database, and the owner of `data`'),
-    words: optional(words, words.placeholder, 'What the product calls its roles.'),
+    words: optional(roleNamesShape, roleNamesShape.placeholder, 'What the product calls its roles.'),
     ports: optional(
       // Accepts a single number as the short form of the map.
       shortOrLong(
         transformShape(portShape, (port) => ({ peers: port, clients: port })),
-        { ...ports, description: 'a map' },
+        { ...portsMapShape, description: 'a map' },
       ),
       null,
       'The ports of the database, for faults on a single port, packet captures and `forward`. Give one number if peers and clients use the same port.',
@@ -128,7 +131,7 @@ export const databaseShape = section(
       'For `majority`: `freezes` means that clients can still write when this database has no quorum, but no failover takes place.',
     ),
     promotedBy: optional(
-      promotedBy,
+      failoverManagerShape,
       null,
       'For `primary`: the failover manager that promotes a follower. Without this key, failover is manual.',
     ),
@@ -187,6 +190,6 @@ export function toFileDatabase([id, entry]: readonly [string, typeof databaseSha
     short: entry.short ?? title,
     label: entry.label ?? kind,
     data: entry.data === null ? null : { path: entry.data, user: entry.user },
-    words: completeRoleWords(kind, entry.words),
+    words: completeRoleNames(kind, entry.words),
   };
 }

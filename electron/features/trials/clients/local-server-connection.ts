@@ -16,16 +16,16 @@ import { ServerSession } from './server-session.ts';
 export class LocalServerConnection {
   readonly remote: ServerEndpoint;
   #session: ServerSession | null = null;
-  #opening: Promise<ServerSession> | null = null;
+  #pendingConnect: Promise<ServerSession> | null = null;
   #isClosed = false;
 
   constructor(
     private readonly client: TestClient,
     readonly node: string,
   ) {
-    const remote = client.local ?? client.remotes.find((one) => one.node === node);
-    if (remote === undefined) throw new LabError('internal', `${node} has no server for a client.`);
-    this.remote = remote;
+    const endpoint = client.local ?? client.remotes.find((one) => one.node === node);
+    if (endpoint === undefined) throw new LabError('internal', `${node} has no server for a client.`);
+    this.remote = endpoint;
   }
 
   /**
@@ -36,17 +36,17 @@ export class LocalServerConnection {
     if (this.#session?.open === true) return this.#session;
     if (this.#isClosed) throw new LabError('source/silent', 'The client has ended.');
     // Concurrent callers share one attempt to connect.
-    this.#opening ??= this.#open().finally(() => (this.#opening = null));
-    return this.#opening;
+    this.#pendingConnect ??= this.#openSession().finally(() => (this.#pendingConnect = null));
+    return this.#pendingConnect;
   }
 
-  /** Runs a request on the connection. @throws LabError of the connection */
+  /** Runs a request in the session, connecting first if necessary. @throws LabError of the connection */
   async query<T>(request: (connection: TestConnection) => Promise<T>): Promise<T> {
     const session = await this.connect();
     try {
       return (await session.query(request)).value;
     } finally {
-      // Close the connection after a timeout, because later requests would queue behind this one.
+      // Close the session after a timeout, because later requests would queue behind this one.
       if (session.isUnresponsive) session.close();
     }
   }
@@ -56,7 +56,7 @@ export class LocalServerConnection {
     this.#session?.close();
   }
 
-  async #open(): Promise<ServerSession> {
+  async #openSession(): Promise<ServerSession> {
     this.#session?.close();
     const openedOrEnded = deferred();
     const session: ServerSession = new ServerSession(this.client, this.remote, () => {

@@ -11,8 +11,8 @@ const mentionsNode = ({ node, message }: Warning, name: string): boolean =>
   node === name || splitWords(message).includes(name);
 
 /**
- * Describes the warning that a trouble expects (its `says`), e.g. `a warning about node-2 with "disk full"`.
- * @param affectedNodes the nodes of `says.about`
+ * Describes the warning that a trouble expects, e.g. `a warning about node-2 with "disk full"`.
+ * @param affectedNodes the nodes that the warning must mention
  */
 export function describeExpectedWarning(
   { code, texts = [], quote }: ExpectedWarning,
@@ -27,8 +27,8 @@ export function describeExpectedWarning(
 }
 
 /**
- * Returns the lab's warnings that match a trouble's expectation, and mention one of the nodes. Without nodes, all that
- * match.
+ * Returns the lab's warnings that match a trouble's expectation, and that mention at least one of `affectedNodes` if
+ * there are any.
  */
 export function findMatchingWarnings(
   { warnings }: LabView,
@@ -55,19 +55,21 @@ export function hasExpectedWarning(
 }
 
 /**
- * Finds a warning that quotes a misleading log line, and returns a sentence about it, or null. A line is misleading if
- * it has addresses of nodes, but only of nodes that the warning does not mention. The node whose log is quoted
- * (`quote.node`) counts as related, and a warning that mentions no other node is never reported.
+ * Finds a warning that quotes a log line about the wrong nodes, and returns a sentence about it, or null. That is the
+ * case if:
+ * - the warning mentions a node other than the one whose log it quotes; and
+ * - the line has addresses of nodes, but not of the log's own node, nor of any that the warning mentions.
  */
 export function describeWrongQuote({ warnings, nodes }: LabView): string | null {
   for (const warning of warnings) {
     const { quote } = warning;
+    const logNode = quote?.node;
     const words = splitWords(quote?.text ?? '');
-    const quotedNodes = nodes.filter(({ addresses }) => addresses.some(({ address }) => words.includes(address)));
-    const mentionedNodes = nodes.filter(({ name }) => name !== quote?.node && mentionsNode(warning, name));
-    const quotesUnrelatedNodes = quotedNodes.every(({ name }) => name !== quote?.node && !mentionsNode(warning, name));
-    if (quotedNodes.length > 0 && mentionedNodes.length > 0 && quotesUnrelatedNodes)
-      return `"${warning.message}" quotes a line about ${formatList(quotedNodes.map(({ name }) => name))}`;
+    const nodesInLine = nodes.filter(({ addresses }) => addresses.some(({ address }) => words.includes(address)));
+    const otherMentionedNodes = nodes.filter(({ name }) => name !== logNode && mentionsNode(warning, name));
+    const areAllUnrelated = nodesInLine.every(({ name }) => name !== logNode && !mentionsNode(warning, name));
+    if (nodesInLine.length > 0 && otherMentionedNodes.length > 0 && areAllUnrelated)
+      return `"${warning.message}" quotes a line about ${formatList(nodesInLine.map(({ name }) => name))}`;
   }
   return null;
 }

@@ -10,21 +10,22 @@ import { hasLeftoverRows, removeLeftoverRows, removeWritingRows } from './leftov
 import { WritingSession } from './writing-session.ts';
 import type { WritingCoordinator } from './writing-coordinator.ts';
 
-/**
- * Intervals and timeouts.
- * - `push`: the interval between two views sent to subscribers.
- * - `cleanup`: the interval between two attempts to remove leftover rows.
- * - `store`: the interval at which the counts are stored.
- * - `lateWrites`: how long a write can still arrive after a session has ended, which is TCP's longest retransmission
- *   timeout.
- */
-const durationsMs = { push: 450, cleanup: 10_000, store: 15_000, lateWrites: 120_000 } as const;
+const durationsMs = {
+  /** Between two views sent to subscribers. */
+  push: 450,
+  /** Between two attempts to remove leftover rows. */
+  cleanup: 10_000,
+  /** Between two saves of the counts. */
+  store: 15_000,
+  /** How long a write can still arrive after its session has ended: TCP's longest retransmission timeout. */
+  lateWrites: 120_000,
+} as const;
 
-type Listener = (view: WritingView | null) => void;
+type ViewListener = (view: WritingView | null) => void;
 
 /** The service's state for one lab. */
 interface LabEntry {
-  readonly listeners: Set<Listener>;
+  readonly listeners: Set<ViewListener>;
   view: WritingView | null;
   running: { readonly session: WritingSession; readonly ended: Promise<void> } | null;
   /** The last queued operation. Starts, stops and removals run one at a time. */
@@ -37,12 +38,13 @@ interface LabEntry {
  * writes. A *session* begins when the switch is turned on, and continues even without an open window. The service runs
  * at most one session for each lab, and stores its counts.
  *
- * A session removes its own test rows at its end. Two background tasks remove what it misses. The *cleanup* removes
- * rows that a session failed to remove. It finds them through `coordinator.open`, the records of sessions that are
- * running or have left rows. The *late removal* removes writes that are committed after the session has ended.
+ * A session removes its own test rows at its end. Two background tasks remove what it misses:
+ * - The *cleanup* removes rows that a session failed to remove. Such a session's record stays in
+ *   `coordinator.openSessions`.
+ * - The *late removal* removes writes that are committed after the session has ended.
  */
 export class KeepWritingService {
-  readonly #labs = new Map<string, LabEntry>();
+  readonly #entriesByLab = new Map<string, LabEntry>();
   readonly #lateRemovalCancellers = new Set<() => void>();
   #isClosed = false;
 
@@ -57,39 +59,41 @@ export class KeepWritingService {
    * Starts Keep writing in a lab. Does nothing if it is already on.
    * @throws LabError 'input/*' if the lab has no database or test client, 'lab/busy' if another process is writing
    */
-  start(name: string): Promise<void> {
-    const entry = this.#getEntry(name);
+  start(labName: string): Promise<void> {
+    const entry = this.#getEntry(labName);
     return this.#enqueue(entry, async () => {
       if (entry.running !== null) return;
-      const deps = await this.runs.getLabDeps(name);
-      const lab = await readTrialLab(deps, name);
+      const deps = await this.runs.getLabDeps(labName);
+      const lab = await readTrialLab(deps, labName);
       if (lab.view.state === 'incomplete' || findWrittenDatabase(lab, lab.view) === undefined)
-        throw new LabError('input/invalid', `${name} is only partly deployed.`, { fix: `\`quorate finish ${name}\`` });
-      const otherSession = await this.coordinator.open.find(name, () => Promise.resolve(lab.found));
-      if (otherSession?.isRunning === true) throw createTrialBusyError(name, otherSession);
-      let pushedAt = 0;
+        throw new LabError('input/invalid', `${labName} is only partly deployed.`, {
+          fix: `\`quorate finish ${labName}\``,
+        });
+      const otherSession = await this.coordinator.open.find(labName, () => Promise.resolve(lab.found));
+      if (otherSession?.isRunning === true) throw createTrialBusyError(labName, otherSession);
+      let publishedAt = 0;
       const onTick = () => {
-        if (Date.now() - pushedAt < durationsMs.push) return;
-        pushedAt = Date.now();
+        if (Date.now() - publishedAt < durationsMs.push) return;
+        publishedAt = Date.now();
         this.#publishView(entry, session.view());
       };
-      const isChanging = () => this.runs.isChanging(name, deps.engine);
+      const isChanging = () => this.runs.isChanging(labName, deps.engine);
       const session: WritingSession = new WritingSession({
         deps,
-        lab: name,
+        lab: labName,
         coordinator: this.coordinator,
         maxTrackedWrites: this.maxTrackedWrites,
         isChanging,
         onTick,
       });
-      entry.running = { session, ended: this.#run(entry, session, name) };
+      entry.running = { session, ended: this.#runSession(entry, session, labName) };
       onTick();
     });
   }
 
   /** Stops Keep writing. Resolves when the session has ended. If its rows could not be removed, the view says why. */
-  stop(name: string): Promise<void> {
-    const entry = this.#getEntry(name);
+  stop(labName: string): Promise<void> {
+    const entry = this.#getEntry(labName);
     return this.#enqueue(entry, async () => {
       if (entry.running === null) return;
       const { session, ended } = entry.running;
@@ -103,33 +107,33 @@ export class KeepWritingService {
    * Subscribes to a lab's Keep writing view. While a lab has subscribers, its leftover rows are removed.
    * @returns a function that unsubscribes
    */
-  watch(name: string, listener: Listener): () => void {
-    const entry = this.#getEntry(name);
+  watch(labName: string, listener: ViewListener): () => void {
+    const entry = this.#getEntry(labName);
     entry.listeners.add(listener);
     listener(entry.view);
-    this.#scheduleCleanup(0, name, entry);
+    this.#scheduleCleanup(0, labName, entry);
     return () => entry.listeners.delete(listener);
   }
 
-  /** Forgets the counts of an earlier lab with this name. */
-  discard(name: string): void {
-    const entry = this.#labs.get(name);
-    if (entry?.running === null) this.#publishView(entry, null);
+  /** Clears the counts of an earlier lab with this name, unless a session is active. */
+  discard(labName: string): void {
+    const entry = this.#entriesByLab.get(labName);
+    if (entry !== undefined && entry.running === null) this.#publishView(entry, null);
   }
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    for (const { cancelCleanup } of this.#labs.values()) cancelCleanup();
+    for (const { cancelCleanup } of this.#entriesByLab.values()) cancelCleanup();
     for (const cancel of this.#lateRemovalCancellers) cancel();
-    await Promise.all([...this.#labs.keys()].map((name) => this.stop(name)));
+    await Promise.all([...this.#entriesByLab.keys()].map((labName) => this.stop(labName)));
   }
 
   /**
    * Runs a session to its end, and stores its counts meanwhile and afterwards. Then schedules the removal of remaining
    * rows.
    */
-  async #run(entry: LabEntry, session: WritingSession, lab: string): Promise<void> {
-    const storeCounts = (view: WritingView) => this.results.storeWriting(toStoredWriting(lab, view, Date.now()));
+  async #runSession(entry: LabEntry, session: WritingSession, labName: string): Promise<void> {
+    const storeCounts = (view: WritingView) => this.results.storeWriting(toStoredWriting(labName, view, Date.now()));
     let pendingStore = Promise.resolve();
     const storeInterimCounts = () => {
       pendingStore = pendingStore
@@ -148,25 +152,25 @@ export class KeepWritingService {
     });
     entry.running = null;
     this.#publishView(entry, view);
-    this.#scheduleCleanup(durationsMs.cleanup, lab, entry);
+    this.#scheduleCleanup(durationsMs.cleanup, labName, entry);
     if (view.failed > 0 && session.id !== null)
-      this.#scheduleLateRemoval(lab, entry, session.id, Date.now() + durationsMs.lateWrites);
+      this.#scheduleLateRemoval(labName, entry, session.id, Date.now() + durationsMs.lateWrites);
   }
 
   /**
    * Repeats the removal of a session's rows until the deadline, because a write that got no response can wait in a
    * connection between two servers, and be committed after the first removal.
    */
-  #scheduleLateRemoval(name: string, entry: LabEntry, id: string, deadlineAt: number): void {
+  #scheduleLateRemoval(labName: string, entry: LabEntry, sessionId: string, deadlineAt: number): void {
     if (this.#isClosed || Date.now() > deadlineAt) return;
     const remove = async () => {
-      const deps = await this.runs.getLabDeps(name);
-      // A running session may have taken over the id, and then removes the rows itself.
-      if (entry.running !== null || (await this.runs.isChanging(name, deps.engine))) return;
-      await removeWritingRows(deps, await readTrialLab(deps, name), id);
+      const deps = await this.runs.getLabDeps(labName);
+      // A new session may have reused this session id, and then removes the rows itself.
+      if (entry.running !== null || (await this.runs.isChanging(labName, deps.engine))) return;
+      await removeWritingRows(deps, await readTrialLab(deps, labName), sessionId);
     };
     // Ignore failures: the removal is repeated, and the next trial removes whatever remains.
-    const retry = () => this.#scheduleLateRemoval(name, entry, id, deadlineAt);
+    const retry = () => this.#scheduleLateRemoval(labName, entry, sessionId, deadlineAt);
     const cancel = nodeTimers.after(durationsMs.cleanup, () => {
       this.#lateRemovalCancellers.delete(cancel);
       this.#enqueue(entry, remove).then(retry, retry);
@@ -175,28 +179,28 @@ export class KeepWritingService {
   }
 
   /** Schedules a cleanup, replacing any pending one. It is repeated while rows remain and the lab has subscribers. */
-  #scheduleCleanup(delayMs: number, name: string, entry: LabEntry): void {
+  #scheduleCleanup(delayMs: number, labName: string, entry: LabEntry): void {
     entry.cancelCleanup();
     if (this.#isClosed) return;
     entry.cancelCleanup = nodeTimers.after(delayMs, () => {
       const retry = () => {
-        if (entry.listeners.size > 0) this.#scheduleCleanup(durationsMs.cleanup, name, entry);
+        if (entry.listeners.size > 0) this.#scheduleCleanup(durationsMs.cleanup, labName, entry);
       };
-      // After a failure the session's record stays in `coordinator.open`, so that the next attempt finds it, and
-      // `quorate finish` reports the rows.
-      this.#enqueue(entry, () => this.#cleanUp(name, entry)).then((isClean) => {
+      // After a failure, the session's record stays, so that the next attempt finds it, and `quorate finish` reports
+      // the rows.
+      this.#enqueue(entry, () => this.#cleanUp(labName, entry)).then((isClean) => {
         if (!isClean) retry();
       }, retry);
     });
   }
 
   /** Removes leftover rows, unless a run is changing the lab. @returns false if rows still remain */
-  async #cleanUp(name: string, entry: LabEntry): Promise<boolean> {
-    if (entry.running !== null || !(await this.coordinator.open.has(name))) return true;
-    const deps = await this.runs.getLabDeps(name);
-    if (!(await hasLeftoverRows(deps, this.coordinator.open, name))) return true;
-    if (await this.runs.isChanging(name, deps.engine)) return false;
-    const problem = await removeLeftoverRows(deps, this.coordinator.open, name);
+  async #cleanUp(labName: string, entry: LabEntry): Promise<boolean> {
+    if (entry.running !== null || !(await this.coordinator.open.has(labName))) return true;
+    const deps = await this.runs.getLabDeps(labName);
+    if (!(await hasLeftoverRows(deps, this.coordinator.open, labName))) return true;
+    if (await this.runs.isChanging(labName, deps.engine)) return false;
+    const problem = await removeLeftoverRows(deps, this.coordinator.open, labName);
     if (entry.view !== null) this.#publishView(entry, { ...entry.view, problem });
     return problem === null;
   }
@@ -213,10 +217,10 @@ export class KeepWritingService {
     for (const listener of [...entry.listeners]) listener(view);
   }
 
-  #getEntry(name: string): LabEntry {
+  #getEntry(labName: string): LabEntry {
     const defaults = { view: null, running: null, queue: Promise.resolve(), cancelCleanup: () => undefined };
-    const entry = this.#labs.get(name) ?? { ...defaults, listeners: new Set() };
-    this.#labs.set(name, entry);
+    const entry = this.#entriesByLab.get(labName) ?? { ...defaults, listeners: new Set() };
+    this.#entriesByLab.set(labName, entry);
     return entry;
   }
 }

@@ -19,31 +19,31 @@ import { describeRollbackFailure, Trial } from '../trial.ts';
 const removalTimeoutMs = 5000;
 
 /**
- * Removes the rows of Keep writing: through one server in a consensus database, and otherwise on every responding
+ * Removes the rows of Keep writing: through one server in a database with votes, and otherwise on every responding
  * replica.
- * @param id the id of the session that wrote the rows
+ * @param sessionId the session that wrote the rows
  * @throws LabError if some may remain, e.g. on a former primary that does not respond
  */
 export async function removeWritingRows(
   { engine }: Pick<RunsDeps, 'engine'>,
   lab: TrialLab,
-  id: string,
+  sessionId: string,
 ): Promise<void> {
   const database = findWrittenDatabase(lab, lab.view);
   const replicas = database?.replicas.filter(({ node }) => listReplicaNodes(lab).includes(node)) ?? [];
   const respondingNodes = replicas.filter(({ answers }) => answers).map(({ node }) => node);
   if (database === undefined || respondingNodes.length === 0)
     throw new LabError('source/silent', 'No server responds.');
-  const { leader, voting } = getTally(database);
-  const preferredNode = leader ?? voting[0] ?? respondingNodes[0] ?? '';
-  const nodes = hasVotes(database) ? [preferredNode] : respondingNodes;
-  const clients = createTrialClients(engine, lab, { id, nodes });
+  const { leader, voting: workingVoters } = getTally(database);
+  const preferredNode = leader ?? workingVoters[0] ?? respondingNodes[0] ?? '';
+  const nodesToClean = hasVotes(database) ? [preferredNode] : respondingNodes;
+  const clients = createTrialClients(engine, lab, { id: sessionId, nodes: nodesToClean });
   const failure = await new TrialRows(clients)
-    .removeFromNodes(neverCancelled, nodes, removalTimeoutMs)
+    .removeFromNodes(neverCancelled, nodesToClean, removalTimeoutMs)
     .finally(() => clients.close());
   if (failure !== null) throw new LabError('source/silent', failure);
   const unreachablePrimaries = replicas.filter(
-    (one) => !hasVotes(database) && !one.answers && wasPrimary(database, one),
+    (replica) => !hasVotes(database) && !replica.answers && wasPrimary(database, replica),
   );
   const names = formatList(unreachablePrimaries.map(({ node }) => node));
   if (unreachablePrimaries.length > 0)
@@ -51,8 +51,8 @@ export async function removeWritingRows(
 }
 
 /**
- * Runs a trial of Keep writing in the background, and removes its rows afterwards. It is not a run, which would lock
- * the lab, since users continue to change the lab meanwhile.
+ * Runs a trial of Keep writing in the background, and removes its rows afterwards. It is not a run, because that would
+ * lock the lab, and users go on changing the lab meanwhile.
  * @returns why rows remain, or null
  * @throws LabError
  */
@@ -60,19 +60,20 @@ export async function runBackgroundTrial(
   trial: Trial,
   plan: Pick<TrialPlan, 'schedule' | 'shouldRemoveRows'>,
 ): Promise<string | null> {
-  const { deps, name, record } = trial;
+  const { deps, name: labName, record } = trial;
   const task = { ...neverCancelled, note: () => undefined, notifyChange: () => undefined };
   // There is no run to show the steps in, so they are executed directly.
-  const run = async (steps: readonly Step[]) => {
+  const executeSteps = async (steps: readonly Step[]) => {
     for (const step of steps) if (step.kind === 'work') await step.run(task, () => undefined);
   };
-  await runTrial(new TrialStage(deps, name, { run, finish: run }), trial, {
+  await runTrial(new TrialStage(deps, labName, { run: executeSteps, finish: executeSteps }), trial, {
     ...plan,
     // Keep writing injects no faults, so there is nothing to undo.
     undo: () => Promise.resolve(true),
-    removeRows: async () => removeWritingRows(deps, await readTrialLab(deps, name), record.id),
+    removeRows: async () => removeWritingRows(deps, await readTrialLab(deps, labName), record.id),
   });
-  return trial.cleanupFailures.map(describeRollbackFailure).join(' ') || null;
+  const failureText = trial.cleanupFailures.map(describeRollbackFailure).join(' ');
+  return failureText === '' ? null : failureText;
 }
 
 /** Whether Keep writing ended in a lab, or its process was killed, without removing its rows. */
@@ -84,11 +85,15 @@ export const hasLeftoverRows = async ({ labs }: RunsDeps, openTrials: OpenTrials
  * @returns why rows still remain, or null
  * @throws LabError if the lab cannot be read
  */
-export async function removeLeftoverRows(deps: RunsDeps, openTrials: OpenTrials, name: string): Promise<string | null> {
-  const lab = await readTrialLab(deps, name);
-  const openTrial = await openTrials.find(name, () => Promise.resolve(lab.found));
-  if (openTrial?.isRunning !== false) return null;
-  // Take the ended session over as a trial with an empty schedule, so that only its removal of rows runs.
+export async function removeLeftoverRows(
+  deps: RunsDeps,
+  openTrials: OpenTrials,
+  labName: string,
+): Promise<string | null> {
+  const lab = await readTrialLab(deps, labName);
+  const openTrial = await openTrials.find(labName, () => Promise.resolve(lab.found));
+  if (openTrial === null || openTrial.isRunning) return null;
+  // Resume the ended session as a trial with an empty schedule, which then only removes the rows.
   const trial = new Trial(deps, lab, { ...openTrial.record, process: thisProcess() }, openTrials);
   return runBackgroundTrial(trial, { schedule: () => Promise.resolve() });
 }

@@ -9,13 +9,14 @@ export interface DaemonStopCommands {
 }
 
 /**
- * The troubles (staged faults) of northd and of chassis, for recipes whose daemons runit supervises. In each trouble:
- * - `stage` causes the fault, and `mend` repairs it by hand;
- * - `says` is the warning that must appear. Its `texts` must occur in the message or advice, and its `quote` in the
- *   quoted log line; `*` matches any text;
- * - `expect: 'no-writes'` means that the headline must say that clients cannot write;
- * - `leavesNoTrace` means that the repair restores the lab completely, so that the next test case can reuse the lab;
- * - `challenge` offers the trouble as an exercise, with the user's complaint (`report`) and a hint (`look`).
+ * The troubles of northd and of chassis, for recipes whose daemons runit supervises. They have the keys of `troubles`
+ * in a `recipe.yaml`:
+ * - `stage` causes the fault, and `mend` repairs it by hand.
+ * - `says` is the expected warning. Its `texts` must occur in the message or advice, and its `quote` in the quoted log
+ *   line. `*` matches any text.
+ * - `expect` is the expected headline.
+ * - `leavesNoTrace` lets the next test case reuse the lab after the repair.
+ * - `challenge` offers the trouble as an exercise, with a symptom (`report`) and a first hint (`look`).
  * @param runFolder the folder with the pid files
  */
 export const daemonTroubles = (runFolder: string, stopCommands: DaemonStopCommands): readonly Trouble[] => [
@@ -31,15 +32,15 @@ export const pausedNorthdChallenge: ChallengeSpec = {
   look: 'See whether a new switch reaches the Southbound, and ask the program that takes it there: `ovn-appctl -t ovn-northd status`',
 };
 
-const unconfirmedChanges = 'Changes take effect on most nodes, but `ovn-nbctl --wait=hv sync` never returns.';
-const findChassisHint = 'Find the chassis whose `nb_cfg` is behind: `ovn-sbctl list Chassis_Private`.';
+const unconfirmedChangesSymptom = 'Changes take effect on most nodes, but `ovn-nbctl --wait=hv sync` never returns.';
+const laggingChassisHint = 'Find the chassis whose `nb_cfg` is behind: `ovn-sbctl list Chassis_Private`.';
 
 function northdTroubles(runFolder: string, stopCommands: DaemonStopCommands): readonly Trouble[] {
-  const allNodesTrouble = (state: string, command: string, text: string): Trouble => ({
+  const allNodesTrouble = (state: string, command: string, expectedText: string): Trouble => ({
     name: `northd-${state}`,
     title: `northd is ${state} on all nodes`,
     stage: [{ on: 'all', run: command }],
-    says: { about: 'all', texts: [text] },
+    says: { about: 'all', texts: [expectedText] },
     expect: 'no-writes',
     leavesNoTrace: true,
   });
@@ -66,23 +67,23 @@ function northdTroubles(runFolder: string, stopCommands: DaemonStopCommands): re
 
 /** The troubles that break the chassis of one follower: stopped daemons and wrong settings. */
 function chassisTroubles(runFolder: string, stopCommands: DaemonStopCommands): readonly Trouble[] {
-  const setExternalId = (text: string) => `ovs-vsctl set open . external_ids:${text}`;
+  const setExternalId = (keyAndValue: string) => `ovs-vsctl set open . external_ids:${keyAndValue}`;
   const chassisTrouble = (
     name: string,
     title: string,
     command: string,
-    text: string,
+    expectedText: string,
     warningOverrides: ExpectedWarning = {},
   ): Trouble => ({
     name,
     title,
     stage: [{ on: 'follower', run: command }],
-    says: { about: 'follower', code: 'chassis/not-working', texts: [text], ...warningOverrides },
+    says: { about: 'follower', code: 'chassis/not-working', texts: [expectedText], ...warningOverrides },
     leavesNoTrace: true,
   });
   // Succeeds only if a change is not confirmed by all chassis, which shows that the fault has taken effect.
   const requireSyncTimeout: FaultStep = { on: 'leader', run: 'sleep 2 && ! ovn-nbctl --timeout=3 --wait=hv sync' };
-  const bridgeLost = chassisTrouble(
+  const bridgeLostTrouble = chassisTrouble(
     'bridge-lost',
     'A chassis confirms no change',
     setExternalId('ovn-bridge-remote=unix:/nowhere'),
@@ -98,8 +99,8 @@ function chassisTroubles(runFolder: string, stopCommands: DaemonStopCommands): r
       ),
       challenge: {
         level: 'easy',
-        report: unconfirmedChanges,
-        look: `${findChassisHint} Then see which daemons run there.`,
+        report: unconfirmedChangesSymptom,
+        look: `${laggingChassisHint} Then see which daemons run there.`,
       },
     },
     chassisTrouble(
@@ -149,8 +150,8 @@ function chassisTroubles(runFolder: string, stopCommands: DaemonStopCommands): r
       ),
       challenge: {
         level: 'medium',
-        report: unconfirmedChanges,
-        look: `${findChassisHint} Then read the log of its ovn-controller.`,
+        report: unconfirmedChangesSymptom,
+        look: `${laggingChassisHint} Then read the log of its ovn-controller.`,
       },
     },
     chassisTrouble(
@@ -185,8 +186,8 @@ function chassisTroubles(runFolder: string, stopCommands: DaemonStopCommands): r
       'not set',
     ),
     {
-      ...bridgeLost,
-      stage: [...bridgeLost.stage, requireSyncTimeout],
+      ...bridgeLostTrouble,
+      stage: [...bridgeLostTrouble.stage, requireSyncTimeout],
       mend: [{ on: 'follower', run: 'ovs-vsctl remove open . external_ids ovn-bridge-remote' }],
     },
   ];
@@ -194,7 +195,7 @@ function chassisTroubles(runFolder: string, stopCommands: DaemonStopCommands): r
 
 /** The troubles that OVN's upgrade guide warns of: mixed versions, and an unconverted schema. */
 function upgradeTroubles(runFolder: string): readonly Trouble[] {
-  const schema = '/usr/share/ovn/ovn-sb.ovsschema';
+  const schemaFile = '/usr/share/ovn/ovn-sb.ovsschema';
   // Patching one number in the binary makes it report another version.
   const fakeOtherVersionScript = `version=$(ovn-controller --version | sed -n 's/^SB DB Schema //p')
 perl -pi -e "s/\\Q$version\\E\\0/20.33.0\\0/" "$(command -v ovn-controller)"
@@ -202,7 +203,7 @@ pkill -KILL -F ${runFolder}/ovn-controller.pid
 ovs-vsctl set open . external_ids:ovn-match-northd-version=true`;
   // Converts the Southbound to a schema without the table ACL_ID, like that of OVN 24.03. Then adds an ACL that needs
   // this table.
-  const downgradeSchemaScript = `perl -0pe 's/"cksum": "[^"]*",//; s/"version": "[^"]*"/"version": "20.33.0"/; s/"ACL_ID"/"Unused"/' ${schema} >/tmp/old.ovsschema
+  const downgradeSchemaScript = `perl -0pe 's/"cksum": "[^"]*",//; s/"version": "[^"]*"/"version": "20.33.0"/; s/"ACL_ID"/"Unused"/' ${schemaFile} >/tmp/old.ovsschema
 ovsdb-client convert unix:${runFolder}/ovnsb_db.sock /tmp/old.ovsschema
 ovn-nbctl --timeout=30 -- --id=@a create ACL direction=to-lport priority=1000 match=tcp action=allow-related options:persist-established=true -- add Logical_Switch ls0 acls @a`;
   return [

@@ -18,8 +18,8 @@ export const startServerAction = nodeAction({
   },
   plan: (actionRequest) => {
     const node = requireRunningActionNode(actionRequest);
-    const kind = findReplica(requirePostgresDatabase(actionRequest), node)?.kind;
-    if (kind === 'none')
+    const hasNoData = findReplica(requirePostgresDatabase(actionRequest), node)?.kind === 'none';
+    if (hasNoData)
       throw new LabError('input/invalid', `${node} has no data.`, { field: 'node', fix: 'Finish the lab first.' });
     if (respondsWithRole(requirePostgresDatabase(actionRequest), node))
       throw new LabError('input/invalid', `The server of ${node} is running.`, { field: 'node' });
@@ -59,7 +59,8 @@ export const replayAction = nodeAction({
   },
   plan: (actionRequest) => {
     const { node } = actionRequest;
-    const replica = findReplica(requireRespondingServer(actionRequest, node), node);
+    const postgresDatabase = requireRespondingServer(actionRequest, node);
+    const replica = findReplica(postgresDatabase, node);
     if (replica?.leads === true)
       throw new LabError('input/invalid', `${node} is a primary, so it replays nothing.`, {
         field: 'node',

@@ -7,20 +7,20 @@
   interface Props {
     hops: readonly TraceHop[];
     /** The index of the first hop of the reply. */
-    answerAt: number;
-    /** The index of the hop whose ACLs are shown, or -1. */
-    explained: number;
+    firstReplyIndex: number;
+    /** The index of the selected hop, whose ACLs are shown, or -1. */
+    selectedIndex: number;
     onChoose: (hop: TraceHop, index: number) => void;
   }
-  let { hops, answerAt, explained, onChoose }: Props = $props();
+  let { hops, firstReplyIndex, selectedIndex, onChoose }: Props = $props();
 
   const words = networkWords.trace;
 
   /**
-   * An attachment that keeps the last reached hop in view, which a short dock would otherwise hide. It runs on every
-   * resize, because rows then wrap differently.
+   * An attachment that scrolls to the focused hop, or else to the last one that the packet reached, which a short dock
+   * would otherwise hide. It runs on every resize, because rows then wrap differently.
    */
-  function scrollToEnd(list: HTMLElement): () => void {
+  function keepHopInView(list: HTMLElement): () => void {
     const lastReachedIndex = hops.findLastIndex(({ state }) => state !== 'unreached');
     const resizeObserver = new ResizeObserver(() => {
       const row = list.querySelector('li:focus-within') ?? list.children[lastReachedIndex];
@@ -31,13 +31,13 @@
   }
 </script>
 
-<ol aria-label={words.hops} {@attach scrollToEnd}>
+<ol aria-label={words.hops} {@attach keepHopInView}>
   {#each hops as hop, index (index)}
-    <li class={hop.state} class:explained={index === explained}>
+    <li class={hop.state} class:explained={index === selectedIndex}>
       <button onclick={() => onChoose(hop, index)}>
         <span class="number">{index + 1}<span class="unseen">, {words.states[hop.state]}</span></span>
         <b class="cut">{hop.name}</b>
-        <span class="cut where">{words.where(hop.kind, hop.node, index >= answerAt)}</span>
+        <span class="cut where">{words.where(hop.kind, hop.node, index >= firstReplyIndex)}</span>
         <span class="text"><Unbroken text={hop.text} /></span>
         <code>{hop.stage}</code>
       </button>

@@ -14,13 +14,16 @@ import type { JudgedMoment } from '../moment.ts';
 const durationsMs = {
   /** The interval between two writes. */
   pace: 500,
-  /** The time, in addition to the recipe's `failover`, in which a trouble has to be shown. */
+  /** The time that a lab has to show a trouble, in addition to its failover time. */
   notice: 60_000,
   /** How long a lab has to stay healthy for a trouble to count as harmless. */
   harmless: 15_000,
 } as const;
 
-/** A trouble that has been staged in a lab, with the nodes that play its roles (`roleAssignment`) and a test client. */
+/** Whether the view says that clients can write, without the loss of any further node. */
+const viewAllowsWrites = (view: Parameters<typeof canWrite>[0]) => canWrite(view, []).can;
+
+/** A trouble that has been staged in a lab, with the nodes that play its roles and a test client. */
 export interface TroubleInLab {
   readonly trouble: Trouble;
   readonly roleAssignment: RoleAssignment;
@@ -34,9 +37,9 @@ export const formatShownState = ({ lab }: CanaryClient): readonly string[] => [
 ];
 
 /**
- * Writes until the lab shows its staged trouble. It then checks the warnings, compares the headline's colour with those
- * writes, and checks that the last write has reached the replicas.
- * @returns the checks, and the writes that were acknowledged once the trouble was shown
+ * Writes until the lab *shows* its staged trouble, i.e. its view has the expected warning and headline. It then
+ * compares the headline's colour with those writes, and checks that the last write has reached the replicas.
+ * @returns the checks, and the numbers of the writes that were acknowledged once the trouble was shown
  */
 export async function judgeTroubleState({ note, onJudgedMoment }: CaseContext, staged: TroubleInLab) {
   const { client } = staged;
@@ -58,12 +61,15 @@ export async function judgeTroubleState({ note, onJudgedMoment }: CaseContext, s
   const details = formatShownState(client);
   const checks = watcher.checks().map((check) => ({ ...check, details: [...details, ...(check.details ?? [])] }));
   // If the trouble was never shown, no write counts.
-  const acknowledged = writes.history.listAcknowledged(watcher.shownAt ?? Infinity).map(({ n }) => n);
+  const acknowledged = writes.history
+    .listAcknowledged(watcher.shownAt ?? Infinity)
+    .map(({ n: writeNumber }) => writeNumber);
   const lastWrite = acknowledged.at(-1);
-  if (lastWrite === undefined || !canWrite(lab.view, []).can) return { checks, acknowledged };
+  if (lastWrite === undefined || !viewAllowsWrites(lab.view)) return { checks, acknowledged };
   const nodesMissingWrite = await client.findNodesMissingWrite(lastWrite);
   const failure = nodesMissingWrite.length === 0 ? null : describeNodesMissingWrite(nodesMissingWrite);
   return {
+    // The check is named after the canary's script `has`, which looks for a write on one node.
     checks: [...checks, buildCheck('has', 'each copy that counts gets the writes', failure, details)],
     acknowledged,
   };
@@ -72,13 +78,11 @@ export async function judgeTroubleState({ note, onJudgedMoment }: CaseContext, s
 /** Repeatedly judges what a lab shows about a trouble, against what its clients experience. */
 class TroubleWatcher {
   /**
-   * The time since which the lab has shown what the trouble expects, with a stable headline. Null while it does not.
+   * When the trouble was first found to be shown with a headline that had been steady for a while. Null while that is
+   * not so.
    */
   shownAt: number | null = null;
-  /**
-   * The time since which the view has been correct and the headline unchanged. It is earlier than {@link shownAt},
-   * which is only set once the headline has stayed the same for a while.
-   */
+  /** When the view became correct, or the headline last changed, whichever is later. Null while the view is wrong. */
   #correctSinceAt: number | null = null;
   /** What the last call of {@link isConclusive} has judged. */
   moment: JudgedMoment | null = null;
@@ -96,26 +100,28 @@ class TroubleWatcher {
   }
 
   /**
-   * Judges the current view, and returns whether waiting longer would not change the result. It makes three kinds of
-   * check: that the view shows what the trouble expects, that the trouble's `invariants` (claims that must hold at
-   * every moment) hold, and that the headline's colour agrees with the writes.
+   * Judges the current view, and returns whether waiting longer would not change the result. It checks that:
+   * - the view shows what the trouble expects;
+   * - the trouble's invariants hold;
+   * - the headline's colour agrees with the writes.
    */
   isConclusive(): boolean {
     const { trouble, roleAssignment, client } = this.staged;
-    const { stableMs = 0, invariants = [], expect = null } = trouble;
+    const { stableMs = 0, invariants = [], expect: expectedHeadline = null } = trouble;
     const { lab, failoverMs, recipe, lastFailure } = client;
     const { view } = lab;
     const now = Date.now();
     const viewChecks = judgeTroubleView(view, recipe, trouble, roleAssignment);
     const invariantChecks = judgeClaims(view, invariants, roleAssignment);
     const isViewCorrect = getWorstCheckResult(viewChecks) === 'passed';
-    // `stableMs` is how long the trouble must stay shown, so a view that becomes wrong again fails at once.
+    // A trouble with `stableMs` must stay shown for that long, so a view that becomes wrong again fails at once.
     const hasFlickered = !isViewCorrect && this.shownAt !== null && stableMs > 0;
     this.shownAt = isViewCorrect && lab.isSteady ? (this.shownAt ?? now) : null;
     this.#correctSinceAt = isViewCorrect ? Math.max(this.#correctSinceAt ?? now, lab.changedAt) : null;
-    // Judge the writes since the view became correct. Until the trouble is shown, judge the most recent ones.
-    const shownSince = this.shownAt === null ? null : this.#correctSinceAt;
-    const since = shownSince ?? now - 2 * outageMs;
+    // Once the trouble is shown steadily, judge all writes since the view became correct. Until then, judge the most
+    // recent ones.
+    const recentWritesStartAt = now - 2 * outageMs;
+    const since = this.shownAt === null ? recentWritesStartAt : (this.#correctSinceAt ?? recentWritesStartAt);
     const writes = { history: this.writes.history, since, now, lastFailure };
     const colourCheck = judgeWrites(view, writes, lab.timeoutFactor);
     this.#checks = [...viewChecks, ...invariantChecks, colourCheck];
@@ -124,8 +130,9 @@ class TroubleWatcher {
     const elapsedMs = now - this.#startedAt;
     // A lab that looks healthy may not have noticed the trouble yet.
     if (lab.verdict.healthy && elapsedMs < durationsMs.harmless * lab.timeoutFactor) return false;
-    // Keep waiting if the trouble expects no particular headline, since a failover may still end the outage.
-    if (!canWrite(view, []).can && expect === null && elapsedMs < failoverMs) return false;
+    // If clients cannot write and the trouble expects no particular headline, keep waiting, since a failover may still
+    // end the outage.
+    if (!viewAllowsWrites(view) && expectedHeadline === null && elapsedMs < failoverMs) return false;
     return this.shownAt !== null && now - this.shownAt >= stableMs && colourCheck.result !== 'failed';
   }
 }

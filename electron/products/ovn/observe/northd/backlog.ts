@@ -10,7 +10,7 @@ import {
 export interface NorthdBacklog {
   /** Identifies the change. It stays the same for as long as northd makes no progress. */
   readonly key: string;
-  /** A description for messages, e.g. `the switch ls1 is missing there`. */
+  /** A description for messages about the Southbound, e.g. `the switch ls1 is missing there`. */
   readonly description: string;
 }
 
@@ -18,58 +18,60 @@ const readGlobalCounter = (tables: OvsdbTables, table: string, column: string) =
   readIntegerColumn([...tables.table(table).values()][0]?.[column]);
 
 /**
- * Finds a change that northd has not applied, by comparing the tables of both databases that are monitored anyway.
- * Returns null if there is none. There are two signs: a row that is missing in one database, and the Northbound's
- * counters. A client raises `nb_cfg` to request a sync, and northd copies that number to `sb_cfg` when it has done so.
+ * Finds a change that northd has not applied, or returns null. It only uses tables that are monitored anyway, and looks
+ * for two signs:
+ * - A row exists in only one of the databases.
+ * - The Northbound's `sb_cfg` is behind its `nb_cfg`. A client raises `nb_cfg` to request a sync, and northd copies
+ *   that number to `sb_cfg` afterwards.
  */
 export function findNorthdBacklog(northbound: OvsdbTables, southbound: OvsdbTables): NorthdBacklog | null {
-  const requestedSeqno = readGlobalCounter(northbound, 'NB_Global', 'nb_cfg');
-  const appliedSeqno = readGlobalCounter(northbound, 'NB_Global', 'sb_cfg');
+  const requestedCounter = readGlobalCounter(northbound, 'NB_Global', 'nb_cfg');
+  const appliedCounter = readGlobalCounter(northbound, 'NB_Global', 'sb_cfg');
   // Missing rows take precedence over the counter: northd also raises `sb_cfg` when its commit has failed, which would
   // look like progress.
   const counterBacklog =
-    appliedSeqno < requestedSeqno
-      ? { key: `sb_cfg ${appliedSeqno}`, description: `sb_cfg stays at ${appliedSeqno}, behind nb_cfg` }
+    appliedCounter < requestedCounter
+      ? { key: `sb_cfg ${appliedCounter}`, description: `sb_cfg stays at ${appliedCounter}, behind nb_cfg` }
       : null;
   return findMissingRow(northbound, southbound) ?? counterBacklog;
 }
 
 /**
  * Finds the first difference between the databases: a deleted switch that the Southbound still has, or a switch or port
- * that it lacks. In the descriptions, `there` means the Southbound.
+ * that it lacks.
  */
 function findMissingRow(northbound: OvsdbTables, southbound: OvsdbTables): NorthdBacklog | null {
-  const switches = northbound.table('Logical_Switch');
+  const northboundSwitches = northbound.table('Logical_Switch');
   const southboundSwitchNames = new Map(
     [...southbound.table('Datapath_Binding').values()].flatMap((row) => {
-      const ids = readMapColumn(row['external_ids']);
-      const uuid = ids.get('logical-switch');
-      return uuid === undefined ? [] : [[uuid, ids.get('name') ?? uuid] as const];
+      const externalIds = readMapColumn(row['external_ids']);
+      const uuid = externalIds.get('logical-switch');
+      return uuid === undefined ? [] : [[uuid, externalIds.get('name') ?? uuid] as const];
     }),
   );
   for (const [uuid, name] of southboundSwitchNames)
-    if (!switches.has(uuid))
+    if (!northboundSwitches.has(uuid))
       return { key: `deleted ${uuid}`, description: `the deleted switch ${name} is still there` };
-  const southboundPorts = new Set(
+  const southboundPortNames = new Set(
     [...southbound.table('Port_Binding').values()].map((row) => readStringColumn(row['logical_port'])),
   );
-  const routerPorts = new Set(
+  const routerPortNames = new Set(
     [...northbound.table('Logical_Router_Port').values()].map((row) => readStringColumn(row['name'])),
   );
-  for (const [uuid, row] of switches) {
+  for (const [uuid, row] of northboundSwitches) {
     if (!southboundSwitchNames.has(uuid))
       return { key: uuid, description: `the switch ${readStringColumn(row['name'])} is missing there` };
-    for (const id of readUuidColumn(row['ports'])) {
-      const port = northbound.table('Logical_Switch_Port').get(id);
+    for (const portUuid of readUuidColumn(row['ports'])) {
+      const port = northbound.table('Logical_Switch_Port').get(portUuid);
       const name = readStringColumn(port?.['name']);
       // northd deliberately skips a port that has the name of a router port. It may also skip a port that has a type or
       // a parent, if the port refers to something that is missing. So only ordinary ports are checked.
       const isOrdinaryPort =
         readStringColumn(port?.['type']) === '' &&
         readStringColumn(port?.['parent_name']) === '' &&
-        !routerPorts.has(name);
-      if (port !== undefined && isOrdinaryPort && !southboundPorts.has(name))
-        return { key: id, description: `the port ${name} is missing there` };
+        !routerPortNames.has(name);
+      if (port !== undefined && isOrdinaryPort && !southboundPortNames.has(name))
+        return { key: portUuid, description: `the port ${name} is missing there` };
     }
   }
   return null;
@@ -80,11 +82,11 @@ function findMissingRow(northbound: OvsdbTables, southbound: OvsdbTables): North
  * name.
  */
 export function findLaggingChassis(southbound: OvsdbTables): ReadonlyMap<string, number> {
-  const latestSeqno = readGlobalCounter(southbound, 'SB_Global', 'nb_cfg');
+  const latestCounter = readGlobalCounter(southbound, 'SB_Global', 'nb_cfg');
   return new Map(
     [...southbound.table('Chassis_Private').values()]
       .map((row) => [readStringColumn(row['name']), readIntegerColumn(row['nb_cfg'])] as const)
-      .filter(([, confirmed]) => confirmed < latestSeqno),
+      .filter(([, confirmedCounter]) => confirmedCounter < latestCounter),
   );
 }
 

@@ -30,26 +30,26 @@ export interface BackendStat {
 }
 
 /**
- * Parses the output of `show stat` on HAProxy's stats socket, or of `/stats;csv`, which is the same: the CSV of the
- * "HAProxy Management Guide" 2.6, section 9.1 ("CSV format"). Columns are found by the names in the first line,
- * `# pxname,svname,…`, as that section recommends. Each line is a FRONTEND, a server or a BACKEND (`svname`), and
- * values with a comma are quoted. `test/fixtures/ha/show-stat.csv` has an example from HAProxy 2.6.12. Backends without
- * servers are left out.
- * @throws LabError 'source/unreadable' without that first line
+ * Parses the output of `show stat` on HAProxy's stats socket, or of `/stats;csv`. Backends without servers are left
+ * out.
+ * The format is CSV with the header `# pxname,svname,…` ("HAProxy Management Guide" 2.6, section 9.1). `pxname` names a
+ * proxy. `svname` names one of its servers, or is `FRONTEND` or `BACKEND` in the row for the proxy as a whole.
+ * `test/fixtures/ha/show-stat.csv` has an example from HAProxy 2.6.12.
+ * @throws LabError 'source/unreadable' if the header is missing
  */
 export function parseShowStat(text: string): readonly BackendStat[] {
-  const [head, ...lines] = text.split('\n').filter((line) => line.trim() !== '');
-  if (head?.startsWith('# pxname,svname') !== true)
+  const [headerLine, ...lines] = text.split('\n').filter((line) => line.trim() !== '');
+  if (headerLine?.startsWith('# pxname,svname') !== true)
     throw new LabError('source/unreadable', 'show stat: the line "# pxname,svname,…" is missing.', {
       detail: text.slice(0, 400),
     });
-  const columnNames = splitCsvLine(head.slice(2));
+  const columnNames = splitCsvLine(headerLine.slice(2));
   const rows = lines.map((line) => {
     const values = splitCsvLine(line);
     return new Map(columnNames.map((name, index) => [name, values[index] ?? '']));
   });
-  const backends = rows.filter((row) => row.get('svname') === 'BACKEND').map((row) => row.get('pxname') ?? '');
-  return backends.flatMap((name): readonly BackendStat[] => {
+  const backendNames = rows.filter((row) => row.get('svname') === 'BACKEND').map((row) => row.get('pxname') ?? '');
+  return backendNames.flatMap((name): readonly BackendStat[] => {
     const backendRows = rows.filter((row) => row.get('pxname') === name);
     const servers = backendRows
       .filter((row) => !['FRONTEND', 'BACKEND'].includes(row.get('svname') ?? ''))
