@@ -19,21 +19,21 @@ export const engineUnknown: EngineStatus = { mark: 'todo', tone: 'dim', title: w
 export function buildEngineStatus(health: EngineHealth | null): EngineStatus {
   if (health === null || health.state === 'looking')
     return { mark: 'run', tone: 'dim', title: words.engine.looking, facts: '' };
-  const engine = getEngineDisplayName(health);
+  const engineName = getEngineDisplayName(health);
   switch (health.state) {
     case 'ready':
       return {
         mark: 'ok',
         tone: 'plain',
-        title: words.engine.ready(engine, health.version ?? ''),
+        title: words.engine.ready(engineName, health.version ?? ''),
         facts: words.engine.facts(health.cores, health.memoryMiB === null ? null : formatMemorySize(health.memoryMiB)),
       };
     case 'missing':
       return { mark: 'danger', tone: 'danger', title: words.engine.none, facts: '' };
     case 'denied':
-      return { mark: 'danger', tone: 'danger', title: words.engine.denied(engine), facts: '' };
+      return { mark: 'danger', tone: 'danger', title: words.engine.denied(engineName), facts: '' };
     case 'stopped':
-      return { mark: 'danger', tone: 'danger', title: words.engine.stopped(engine), facts: '' };
+      return { mark: 'danger', tone: 'danger', title: words.engine.stopped(engineName), facts: '' };
   }
 }
 
@@ -44,15 +44,15 @@ export function getEngineDisplayName(health: EngineHealth): string {
 }
 
 /**
- * Builds the body of a notice about an unusable engine. `text` is the health message without a first sentence that
- * repeats the title; `tried` has the tried sockets that the message does not already mention.
+ * Builds the body of a notice about an unusable engine: the health message, and the sockets that were tried. It leaves
+ * out a first sentence that repeats the title, and the sockets that the message already mentions.
  */
 export function describeEngineProblem(
   { message, tried }: EngineHealth,
   title: string,
 ): Pick<EngineHealth, 'tried'> & { text: string } {
   const text = message.startsWith(`${title}. `) ? message.slice(title.length + 2) : message;
-  // A line is e.g. `/var/run/docker.sock: permission denied`.
+  // Each line describes one attempt, e.g. `/var/run/docker.sock: permission denied`.
   const getSocket = (line: string) => line.split(': ')[0] ?? line;
   return { text, tried: tried.filter((line) => !message.includes(line) && !message.includes(getSocket(line))) };
 }

@@ -1,13 +1,14 @@
 import type { LinkState } from './link.ts';
 
+/** A network that connects the nodes of a lab. */
 export interface NetworkView {
   /** Name in the engine, e.g. `microovn-1-mgmt`. */
   readonly name: string;
   /** Engine id of the network. */
   readonly id: string;
-  /** E.g. `mgmt` for databases and daemons, `underlay` for tunnels. */
+  /** What the network is for, e.g. `mgmt` for databases and daemons, or `underlay` for tunnels. */
   readonly role: string;
-  /** Its name in the app. */
+  /** The network's name in the app. */
   readonly title: string;
   /** CIDR, e.g. `172.28.31.0/24`. */
   readonly subnet: string;
@@ -24,8 +25,10 @@ export interface TunnelView {
   /** E.g. `geneve`. */
   readonly type: string;
   /**
-   * `up`: packets cross it in both directions. `down`: they do not, or one end is not running or is disconnected.
-   * `half`: only one end has it. `unknown`: not tested yet, or one end does not respond.
+   * - `up`: packets cross the tunnel in both directions.
+   * - `down`: packets do not cross it, or the node at one end is stopped or disconnected.
+   * - `half`: only one of the two nodes has set up the tunnel.
+   * - `unknown`: the tunnel was not tested yet, or one of the nodes does not respond.
    */
   readonly state: 'up' | 'half' | 'down' | 'unknown';
 }

@@ -13,7 +13,7 @@ import type { Warning } from './warning.ts';
  * node.
  */
 export interface LabConnection {
-  /** What it connects to, e.g. `OVN Northbound`. */
+  /** What the program connects to, e.g. `OVN Northbound`. */
   readonly title: string;
   /** The TCP port in the nodes. */
   readonly port: number;
@@ -24,9 +24,10 @@ export interface LabConnection {
 }
 
 /**
- * `forming`: a run of this backend is changing the lab. `complete`: every node is a member, or the lab was
- * deployed without a cluster. `incomplete`: a run was interrupted or has failed; the lab can be finished or
- * destroyed. `unknown`: not observed yet.
+ * - `forming`: a run of this backend is changing the lab.
+ * - `complete`: every node is a member, or the lab was deployed without a cluster.
+ * - `incomplete`: a run was interrupted or has failed. The lab can be finished or destroyed.
+ * - `unknown`: the lab has not been observed yet.
  */
 export type LabState = 'forming' | 'complete' | 'incomplete' | 'unknown';
 
@@ -43,7 +44,7 @@ export interface LabView {
   readonly request: LabRequest;
   /** E.g. `OVN on Raft`. */
   readonly recipeTitle: string;
-  /** When its oldest node was created. Null if it has none. */
+  /** When the lab's oldest node was created. Null if there are no nodes. */
   readonly createdAt: Millis | null;
   readonly state: LabState;
   /** The run of this backend that is changing the lab, or null. */
@@ -60,14 +61,14 @@ export interface LabView {
   readonly databases: readonly DatabaseView[];
   /** OVN's logical network. Its lists are empty for other products. */
   readonly logical: LogicalView;
-  /** The product's objects, e.g. instances or resources. Null if it has none. */
+  /** The product's objects, e.g. instances or resources. Null if the product has none. */
   readonly entities: EntitiesView | null;
   /**
-   * Settings of the whole cluster as they are now, in the product's words, e.g. `cluster.max_voters`. Missing if it has
-   * none, or they are unknown.
+   * The current settings of the whole cluster, in the product's words, e.g. `cluster.max_voters`. Missing if the
+   * product has none, or they are unknown.
    */
   readonly config?: Readonly<Record<string, string>>;
-  /** How to connect from your computer. Missing if the recipe does not say, or no member runs. */
+  /** How to connect from the user's computer. Missing if the recipe does not say, or no member runs. */
   readonly connections?: readonly LabConnection[];
   readonly warnings: readonly Warning[];
   /**
@@ -75,17 +76,26 @@ export interface LabView {
    * green then.
    */
   readonly unsettled?: true;
-  /** A challenge hides all that the product reports. The view only has what the engine knows. */
+  /**
+   * Set during a challenge, which hides everything that the product reports. The view then only has what the engine
+   * knows.
+   */
   readonly concealed?: true;
-  /** Set while a snapshot has paused the nodes, and until they respond again. `warnings` are then those from before. */
+  /**
+   * Set from the moment that a snapshot pauses the nodes until they respond again. `warnings` are then those from
+   * before the snapshot.
+   */
   readonly saving?: SnapshotPause;
-  /** The repairs that have just failed, each as its `getRepairKey`. Missing if there are none. */
+  /** The keys (see `getRepairKey`) of the repairs that have just failed. Missing if there are none. */
   readonly failedRepairs?: readonly string[];
   /** When this view was made. */
   readonly at: Millis;
-  /** Where it runs, e.g. `podman`. Only set while several engines are in use. */
+  /** The engine target on which the lab runs, e.g. `podman`. Only set while several engines are in use. */
   readonly place?: string;
-  /** The command of the engine in `place`, e.g. `docker --context far`; null while it does not respond. */
+  /**
+   * The command-line client for that engine target, e.g. `docker --context far`. Null while the engine does not
+   * respond.
+   */
   readonly cli?: string | null;
 }
 
@@ -96,7 +106,7 @@ export interface LabView {
 export interface PastView {
   /** Null if the lab was not observed at that moment, or the view was already deleted. */
   readonly view: LabView | null;
-  /** Since when the lab was like this. Null before the first view. */
+  /** When this view was recorded. Null if the moment is before the first recorded view. */
   readonly from: Millis | null;
   /** When the next view was recorded, or the current time. */
   readonly until: Millis;
@@ -112,26 +122,26 @@ export interface LabSummary {
     readonly name: string;
     readonly state: NodeState;
     readonly cut: boolean;
-    /** See `NodeView.auxiliary`. */
+    /** The role of an auxiliary node, e.g. `balancer`. Missing for other nodes. */
     readonly auxiliary?: string;
-    /** See `NodeView.entry`. */
+    /** Set if all clients connect through this node. */
     readonly entry?: true;
-    /** See `NodeView.outside`. */
+    /** Set if the node is not a member: it has not joined yet, or was removed. */
     readonly outside?: true;
-    /** See `NodeView.host`. */
+    /** The machine that the node runs on. Missing if the engine is a single machine. */
     readonly host?: string;
   }[];
   /** From the last observation. Empty if there was none. */
   readonly databases: readonly DatabaseView[];
   readonly state: LabState;
   readonly runId: string | null;
-  /** Who deployed it, e.g. `anna@laptop`. Missing for labs of earlier versions. */
+  /** Who deployed the lab, e.g. `anna@laptop`. Missing if an earlier version of Quorate deployed it. */
   readonly owner?: { readonly name: string; readonly isYou: boolean };
   readonly warnings: readonly Warning[];
-  /** See `LabView.concealed`. */
+  /** Set during a challenge, which hides everything that the product reports. */
   readonly concealed?: true;
-  /** See `LabView.saving`. */
+  /** Set from the moment that a snapshot pauses the nodes until they respond again. */
   readonly saving?: SnapshotPause;
-  /** See `LabView.place`. */
+  /** The engine target on which the lab runs. Only set while several engines are in use. */
   readonly place?: string;
 }

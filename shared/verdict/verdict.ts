@@ -17,29 +17,35 @@ const concealedVerdict: Verdict = {
 };
 
 /**
- * Computes a lab's verdict (its headline) from the same requirements as `canWrite`: why clients cannot write now, or
- * else which nodes the lab can lose.
- * In a verdict, `cells` has one summary per database, `ground` is the background colour, and `mark` is the status icon
- * (`run`: in progress, `todo`: not known).
+ * Computes a lab's verdict (its headline): why clients cannot write now, or else which nodes the lab can lose. A
+ * verdict's `mark` is its status icon, where `run` means in progress, and `todo` means not known.
  */
 export function computeVerdict(lab: VerdictInput, now: Millis): Verdict {
   if (lab.concealed === true) return concealedVerdict;
-  if (lab.saving !== undefined) return getSnapshotVerdict(lab, lab.saving, now);
-  // While a run changes the lab, the verdict is still computed. Only databases that have not formed yet are exempt.
+  const { saving: snapshotPause, unsettled: hasPendingChecks } = lab;
+  if (snapshotPause !== undefined) return getSnapshotVerdict(lab, snapshotPause, now);
+  // A verdict is also computed while a run changes the lab. Databases that have not formed yet then do not count as
+  // failed.
   const isChanging = lab.state === 'forming';
-  const unformed = isChanging ? lab.databases.filter(isUnformed) : [];
-  const cells = lab.databases.map((database) => buildStripCell(database, now, unformed.includes(database)));
+  const unformedDatabases = isChanging ? lab.databases.filter(isUnformed) : [];
+  const databaseCells = lab.databases.map((database) =>
+    buildStripCell(database, now, unformedDatabases.includes(database)),
+  );
   const requirements = listWriteRequirements(lab);
-  const obstacles = listObstacles(requirements, []);
-  const headline =
-    obstacles.length === 0 && unformed.length === 0
-      ? buildMarginVerdict(lab, cells, requirements)
-      : { ...buildOutageHeadline(lab, cells, obstacles, unformed), expendable: [], margin: 0 };
-  const verdict = { ...headline, cells, healthy: explainUnhealthy(lab, cells, obstacles) === null };
+  const obstacles = listObstacles(requirements, /* lost nodes */ []);
+  const partialVerdict =
+    obstacles.length === 0 && unformedDatabases.length === 0
+      ? buildMarginVerdict(lab, databaseCells, requirements)
+      : { ...buildOutageHeadline(lab, databaseCells, obstacles, unformedDatabases), expendable: [], margin: 0 };
+  const verdict = {
+    ...partialVerdict,
+    cells: databaseCells,
+    healthy: explainUnhealthy(lab, databaseCells, obstacles) === null,
+  };
   // Do not promise a margin while checks that could lower it are still running.
-  if (lab.unsettled === true && verdict.mark === 'ok')
+  if (hasPendingChecks === true && verdict.mark === 'ok')
     return {
-      cells,
+      cells: databaseCells,
       healthy: verdict.healthy,
       ground: verdict.ground,
       text: 'Checking…',
@@ -53,34 +59,32 @@ export function computeVerdict(lab: VerdictInput, now: Millis): Verdict {
 }
 
 /** A snapshot pauses the nodes, which is no fault of the lab, so the verdict from before the snapshot is shown. */
-function getSnapshotVerdict({ warnings = [] }: VerdictInput, { before }: SnapshotPause, now: Millis): Verdict {
+function getSnapshotVerdict(
+  { warnings = [] }: VerdictInput,
+  { before: labBeforeSnapshot }: SnapshotPause,
+  now: Millis,
+): Verdict {
   const text = 'Taking a snapshot';
-  if (before !== null) return { ...computeVerdict({ ...before, warnings }, now), detail: text, healthy: false };
-  return formingVerdict(text, '', []);
+  if (labBeforeSnapshot !== null)
+    return { ...computeVerdict({ ...labBeforeSnapshot, warnings }, now), detail: text, healthy: false };
+  return formingVerdict(text, /* step */ '', /* cells */ []);
 }
 
 /**
- * Returns the colour of a lab, for every screen. During an election no node can be lost, so that counts as a warning,
- * too.
+ * Returns the colour of a lab, for every screen. It is the verdict's background colour, except that a warning mark
+ * without a background also gives the warning colour. That happens during an election, when no node can be lost.
  */
-export function getVerdictSeverity({ mark, ground }: Pick<Verdict, 'mark' | 'ground'>): SeverityColour {
-  return ground === 'none' && mark === 'warn' ? 'warn' : ground;
+export function getVerdictSeverity({ mark, ground: background }: Pick<Verdict, 'mark' | 'ground'>): SeverityColour {
+  return background === 'none' && mark === 'warn' ? 'warn' : background;
 }
 
-/**
- * Whether a database has never had a leader or an active replica, or clients could never write to it. `leaderlessSince`
- * is only set once a database has had a leader.
- */
+/** Whether a database has never had a leader or an active replica, or clients could never write to it. */
 function isUnformed(database: DatabaseView): boolean {
-  if (hasNoReplicas(database) || database.outage?.initial === true) return true;
-  const { state, leaders, voters } = getTally(database);
+  const wasNeverWritable = database.outage?.initial === true;
+  if (hasNoReplicas(database) || wasNeverWritable) return true;
+  const { state, leaders, voters: voterCount } = getTally(database);
   // In a database that starts with one voter, a second voter proves that there was a leader, even if none was observed.
-  const hasGrown = voters > 1 && database.traits.startsWithAllVoters !== true;
-  return (
-    state !== 'unknown' &&
-    state !== 'quorum' &&
-    leaders.length === 0 &&
-    database.leaderlessSince === undefined &&
-    !hasGrown
-  );
+  const hasGrown = voterCount > 1 && database.traits.startsWithAllVoters !== true;
+  const hasLostLeader = database.leaderlessSince !== undefined;
+  return state !== 'unknown' && state !== 'quorum' && leaders.length === 0 && !hasLostLeader && !hasGrown;
 }

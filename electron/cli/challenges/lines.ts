@@ -11,20 +11,27 @@ const indent = (lines: readonly string[]): string[] =>
   lines.flatMap((line) => line.split('\n')).map((line) => `  ${line}`);
 
 /** Formats the task of a challenge: its problem report, and the goals that solve it. */
-export const formatChallengeTask = ({ lab, recipe, level, seed, report, goals }: ChallengeView): string[] => [
+export const formatChallengeTask = ({
+  lab,
+  recipe,
+  level,
+  seed,
+  report: problemReport,
+  goals,
+}: ChallengeView): string[] => [
   `Challenge in ${lab} (${recipe}, ${level}, seed ${seed})`,
   '',
-  ...indent([report]),
+  ...indent([problemReport]),
   '',
   `${words.goals}:`,
   ...indent(goals.map(({ text }) => `- ${text}`)),
 ];
 
-/** Formats the result of a check: one row per goal, with whether it is met and what was observed. */
+/** Formats the result of a check: one row per goal, with whether it is met and, if not, why. */
 export const formatChallengeGoals = (goals: readonly ChallengeGoalView[]): string[] =>
   formatTable(
-    goals.map(({ isMet, text, seen }) => {
-      const description = `${text}. ${seen}`;
+    goals.map(({ isMet, text, seen: whyNotMet }) => {
+      const description = `${text}. ${whyNotMet}`;
       if (isMet === null) return ['unknown', description];
       return [isMet ? 'yes' : 'no', description];
     }),
@@ -42,10 +49,11 @@ export const formatChallengeHint = ({ kind, lines }: ChallengeHintView): string[
  */
 export function formatChallengeEnding({ ending, state }: ChallengeView): string[] {
   if (ending === null) return [];
+  // A command without a node is one of Quorate's own.
   const typedCommands = formatTable(ending.typed.map(({ node, text }) => [node ?? 'quorate', text]));
   const repairCommands = ending.causes.flatMap((cause) => cause.repair);
   // After giving up, the repair is left out here, because the last hint already shows it.
-  const repair =
+  const repairSection =
     state === 'given-up'
       ? []
       : ['', `${words.repair}:`, ...indent(repairCommands.length === 0 ? [words.noRepair] : repairCommands)];
@@ -55,7 +63,7 @@ export function formatChallengeEnding({ ending, state }: ChallengeView): string[
     ...indent(
       ending.causes.flatMap(({ title, warning }) => [`${title}.`, ...(warning === '' ? [] : [`  ${warning}`])]),
     ),
-    ...repair,
+    ...repairSection,
     '',
     `${words.typed}:`,
     ...indent(typedCommands.length === 0 ? [words.nothingTyped] : typedCommands),

@@ -22,16 +22,16 @@ import type { Catalogue } from '../recipes/catalogue.ts';
 /** Changes of the lab list within this time are sent as one. While a lab is deployed, many come together. */
 const listBatchMs = 33;
 
-/** How long a failed run waits for the warnings that could explain it. */
-const causeTimeoutMs = 5000;
+/** How long a failed run waits for the warnings that could explain its failure. */
+const failureWarningsTimeoutMs = 5000;
 
 export interface LabsDependencies extends LabRecords {
   readonly engine: LabListing & NodeAccess;
   readonly recipes: Catalogue;
   readonly now?: () => Millis;
   /**
-   * Which labs the inventory lists at first: `all` (the default), or with `asked` only those that are used. It widens
-   * to `all` once the list of labs is needed.
+   * Which labs the inventory lists at first: `all` (the default), or `asked`, which means only those that callers use.
+   * The scope widens to `all` once the list of labs is needed.
    */
   readonly scope?: InventoryScope | undefined;
   /**
@@ -53,7 +53,7 @@ export class Labs {
   readonly #recipes: Catalogue;
   readonly #now: () => Millis;
   readonly #records: LabRecords;
-  readonly #exits = new NodeExitTracker();
+  readonly #exitTracker = new NodeExitTracker();
   readonly #recorder: FlightRecorder;
   readonly #inventory: EngineInventory;
   readonly #watches = new Map<string, LabWatch>();
@@ -70,11 +70,11 @@ export class Labs {
       deps.engine,
       {
         event: (event) => {
-          this.#exits.record(event);
+          this.#exitTracker.record(event);
           this.#recorder.engineEvent(event);
         },
         found: (lab, resources) => this.#handleListing(lab, resources),
-        listed: () => this.#listChanged(),
+        listed: () => this.#scheduleListUpdate(),
       },
       deps.scope,
     );
@@ -83,7 +83,7 @@ export class Labs {
   /** All labs, sorted by name. */
   async summaries(): Promise<readonly LabSummary[]> {
     await this.#inventory.ensureAllListed();
-    return this.#summaries();
+    return this.#buildSummaries();
   }
 
   /**
@@ -97,7 +97,7 @@ export class Labs {
     void this.#inventory.ensureAllListed().then(() => {
       if (!isSubscribed) return;
       this.#listListeners.add(onValue);
-      if (this.#inventory.listingErrors.length === 0) onValue(this.#summaries());
+      if (this.#inventory.listingErrors.length === 0) onValue(this.#buildSummaries());
     });
     return () => {
       isSubscribed = false;
@@ -109,16 +109,16 @@ export class Labs {
    * Sends the current view of a lab, then each new view. The lab is only observed while it has watchers. A lab can be
    * watched before a run has created it.
    * @param onEnd gets null when the lab is destroyed, or an error if there is no such lab
-   * @param usage whether to measure the processor and memory usage of the nodes
+   * @param needsUsage whether to measure the processor and memory usage of the nodes
    * @returns a function that unsubscribes
    */
   watch(
     lab: string,
     onView: (view: LabView) => void,
     onEnd: (error: WireError | null) => void,
-    usage = true,
+    needsUsage = true,
   ): () => void {
-    return this.#addWatcher(lab, { onView, onEnd, usage });
+    return this.#addWatcher(lab, { onView, onEnd, usage: needsUsage });
   }
 
   /** Like `watch`, for the lab's logical network. Sends nothing while the lab has none. */
@@ -142,8 +142,8 @@ export class Labs {
   }
 
   /**
-   * Keeps observing a lab during a run, so that its waits do not have to start the observers. Returns a
-   * function that ends this.
+   * Keeps observing a lab during a run, so that the run's waits do not have to start the observers. Returns a function
+   * that stops observing.
    */
   keepObserving(lab: string): () => void {
     return this.#addWatcher(lab, { onView: () => undefined, onEnd: () => undefined, usage: false });
@@ -162,21 +162,20 @@ export class Labs {
   }
 
   /**
-   * Returns one view, once every source has responded or `options.timeout` milliseconds have passed. The timeout is
-   * scaled up for slow nodes, and for labs with more than ten nodes.
-   * With `options.warnings`, it also waits for the warnings that only appear after some time or a measurement. The plan
-   * of a run does not need those warnings.
-   * With `options.afresh`, it uses separate observers, so that the view shows what a new process would see.
+   * Returns one view, once every source has responded or the timeout has passed. The timeout is scaled up for slow
+   * nodes, and for labs with more than ten nodes.
+   * - `waitsForWarnings` also waits for the warnings that only appear after some time or a measurement.
+   * - `usesSeparateObservers` makes the view show what a new process would see.
    * @throws LabError 'input/unknown' | 'engine/unreachable'
    */
   async inspect(lab: string, options: SettleOptions & { readonly afresh?: boolean }): Promise<LabView> {
-    const resources = await this.#refreshAndFind(lab);
+    const resources = await this.#refreshResources(lab);
     const nodes = withTimeoutFactor(resources.nodes, buildKnownLinks(resources));
     const timeoutFactor = Math.max(1, nodes.length / 10, ...nodes.map((node) => node.timeoutFactor ?? 1));
     const awaitView = (watch: LabWatch) =>
       waitForSettledView(lab, watch, { ...options, timeout: options.timeout * timeoutFactor });
     if (options.afresh !== true) return awaitView(this.#getOrCreateWatch(lab));
-    const separateWatch = this.#newWatch(
+    const separateWatch = this.#createWatch(
       lab,
       new NodeExitTracker(),
       new FlightRecorder(this.#now, /* keepsPast */ false),
@@ -190,7 +189,7 @@ export class Labs {
    * @throws LabError of {@link inspect}
    */
   async productWarnings(lab: string): Promise<readonly Warning[]> {
-    await this.inspect(lab, { timeout: causeTimeoutMs, warnings: true });
+    await this.inspect(lab, { timeout: failureWarningsTimeoutMs, warnings: true });
     return this.#getOrCreateWatch(lab).productWarnings;
   }
 
@@ -201,8 +200,7 @@ export class Labs {
 
   /**
    * Lists the containers and networks of a lab.
-   * @throws LabError 'input/unknown' if there are none, or 'engine/unreachable' if the listing is incomplete (its
-   *   `missing` has the errors)
+   * @throws LabError 'input/unknown' if there are none, or 'engine/unreachable' if the listing is incomplete
    */
   async find(lab: string): Promise<FoundResources> {
     const resources = await this.#engine.list(lab);
@@ -216,12 +214,12 @@ export class Labs {
 
   /** Sets the run that is changing this lab, or null. Views show it, and the lab's state is `forming` meanwhile. */
   setRun(lab: string, runId: string | null, facts?: RunFacts): void {
-    // List all labs. The engine stores a lab's nodes for the next process, including those that this run adds or
-    // removes, but only once all labs are known.
+    // The engine stores each lab's nodes for the next process, but only once all labs are known. List them all now, so
+    // that the nodes which this run adds or removes are stored.
     void this.#inventory.ensureAllListed();
     this.#getOrCreateWatch(lab).setRun(runId, facts);
-    this.#listChanged();
-    // Podman has no events for removed networks.
+    this.#scheduleListUpdate();
+    // List the lab again after a run, because Podman has no events for removed networks.
     if (runId === null) void this.#inventory.refresh(lab);
   }
 
@@ -243,39 +241,41 @@ export class Labs {
     this.#listListeners.clear();
   }
 
-  /** Like {@link find}, but also updates the inventory, so that views reflect the result. */
-  async #refreshAndFind(lab: string): Promise<FoundResources> {
+  /** Like {@link requireResources}, but also updates the inventory, so that views reflect the result. */
+  async #refreshResources(lab: string): Promise<FoundResources> {
     await this.#inventory.refresh(lab);
     const resources = this.#inventory.labs.get(lab);
     return resources === undefined || resources.missing.length > 0 ? this.find(lab) : resources;
   }
 
-  /** Passes a lab's new listing to its watch. If the lab is gone and no run is changing it, ends the watch instead. */
+  /**
+   * Passes a lab's new listing to its watch. If the lab is gone, ends the watch instead, unless a run is in progress,
+   * which may be about to create the lab.
+   */
   #handleListing(lab: string, resources: FoundResources): void {
     this.#recorder.recordListing(lab, resources);
     const isGone = resources.nodes.length + resources.networks.length === 0 && resources.missing.length === 0;
     const watch = this.#watches.get(lab);
     if (!isGone) (watch ?? this.#getOrCreateWatch(lab)).setFound(resources);
     else if (watch !== undefined && watch.runId === null) {
-      // During a run the watch stays open, because the run may be about to create the lab.
       this.#watches.delete(lab);
       watch.end(watch.hasExisted ? null : toWireError(createUnknownLabError(lab)));
       this.#recorder.forget(lab);
     } else watch?.setFound(resources);
-    this.#listChanged();
+    this.#scheduleListUpdate();
   }
 
   #getOrCreateWatch(lab: string): LabWatch {
     const existingWatch = this.#watches.get(lab);
     if (existingWatch !== undefined) return existingWatch;
-    const watch = this.#newWatch(lab, this.#exits, this.#recorder);
+    const watch = this.#createWatch(lab, this.#exitTracker, this.#recorder);
     this.#watches.set(lab, watch);
     const resources = this.#inventory.labs.get(lab);
     if (resources !== undefined) watch.setFound(resources);
     return watch;
   }
 
-  #newWatch(lab: string, exitTracker: NodeExitTracker, recorder: FlightRecorder): LabWatch {
+  #createWatch(lab: string, exitTracker: NodeExitTracker, recorder: FlightRecorder): LabWatch {
     return new LabWatch({
       lab,
       engine: this.#engine,
@@ -284,7 +284,7 @@ export class Labs {
       recorder,
       now: this.#now,
       records: this.#records,
-      onSummary: () => this.#listChanged(),
+      onSummary: () => this.#scheduleListUpdate(),
     });
   }
 
@@ -313,20 +313,20 @@ export class Labs {
     }
   }
 
-  #summaries(): readonly LabSummary[] {
+  #buildSummaries(): readonly LabSummary[] {
     return [...this.#inventory.labs]
       .map(([lab, resources]) =>
-        buildLabSummary(lab, resources, this.#watches.get(lab) ?? null, this.#recipes, this.#exits),
+        buildLabSummary(lab, resources, this.#watches.get(lab) ?? null, this.#recipes, this.#exitTracker),
       )
       .sort((a, b) => compareNames(a.name, b.name));
   }
 
   /** Schedules sending the list of labs to its listeners, unless that is already scheduled. */
-  #listChanged(): void {
+  #scheduleListUpdate(): void {
     if (this.#listListeners.size === 0 || !this.#inventory.isComplete) return;
     this.#listTimer ??= setTimeout(() => {
       this.#listTimer = null;
-      const list = this.#summaries();
+      const list = this.#buildSummaries();
       for (const listener of [...this.#listListeners]) listener(list);
     }, listBatchMs);
   }

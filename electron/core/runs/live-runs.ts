@@ -17,7 +17,7 @@ import type { Step } from '../steps/step.ts';
 const maxEndedRuns = 50;
 
 /** Creates the plan of a run. `deps.engine` is the engine of the run's lab. */
-export type PreparePlan = (plans: RunPlanner, deps: RunsDeps) => Promise<RunPlan>;
+export type PreparePlan = (planner: RunPlanner, deps: RunsDeps) => Promise<RunPlan>;
 
 /** The hooks through which runs coordinate with a trial on the same lab. The trial may belong to another process. */
 export interface TrialHooks {
@@ -26,7 +26,7 @@ export interface TrialHooks {
   /**
    * Plans what `quorate finish` does to clean up after an interrupted trial. Returns null if no trial was interrupted.
    */
-  planEnd(deps: RunsDeps, plans: RunPlanner, lab: string): Promise<RunPlan | null>;
+  planEnd(deps: RunsDeps, planner: RunPlanner, lab: string): Promise<RunPlan | null>;
   /**
    * Refuses a change during a trial.
    * @throws LabError 'lab/busy' if a running trial would mistake the change for an effect of its faults
@@ -59,8 +59,7 @@ export interface LiveRunsDependencies extends Omit<RunsDeps, 'engine'> {
  */
 export class LiveRuns {
   readonly #runs = new Map<string, LiveRun>();
-  /** Labs whose next run is being planned. */
-  readonly #preparing = new Set<string>();
+  readonly #labsBeingPlanned = new Set<string>();
   readonly #listeners = new Set<(runs: readonly RunView[]) => void>();
   protected readonly subnets: SubnetChoice;
 
@@ -75,7 +74,7 @@ export class LiveRuns {
 
   /** Runs the remaining steps of a failed run. @throws LabError 'lab/busy' */
   async retry(runId: string): Promise<{ readonly runId: string }> {
-    await this.#resume(runId, (run) => run.retry());
+    await this.#resumeFailedRun(runId, (run) => run.retry());
     return { runId };
   }
 
@@ -86,18 +85,19 @@ export class LiveRuns {
 
   /** Undoes a failed run, and resolves when the undo has finished. */
   async undo(runId: string): Promise<void> {
-    const { ended } = await this.#resume(runId, (run) => run.undo());
+    const { ended } = await this.#resumeFailedRun(runId, (run) => run.undo());
     await ended;
   }
 
   /**
-   * Returns the line and output of one command of a step, with its secrets unmasked.
+   * Returns the command line and output of one command of a step, with its secrets unmasked.
    * @throws LabError 'input/unknown'
    */
-  reveal(runId: string, step: string, command: number): { readonly line: string; readonly output: string } {
-    const record = this.getRun(runId).record.steps.find((one) => one.step.id === step)?.commands[command];
-    if (record === undefined) throw new LabError('input/unknown', `Step ${step} has no command ${command}.`);
-    return { line: record.line, output: record.output };
+  reveal(runId: string, stepId: string, commandIndex: number): { readonly line: string; readonly output: string } {
+    const commandRecord = this.getRun(runId).record.steps.find((one) => one.step.id === stepId)?.commands[commandIndex];
+    if (commandRecord === undefined)
+      throw new LabError('input/unknown', `Step ${stepId} has no command ${commandIndex}.`);
+    return { line: commandRecord.line, output: commandRecord.output };
   }
 
   /** Calls `onValue` with the run's current view, then after each change. @returns a function that unsubscribes */
@@ -131,35 +131,36 @@ export class LiveRuns {
    */
   protected async begin(
     lab: string,
-    prepare: PreparePlan,
+    preparePlan: PreparePlan,
     { engine: newLabEngine, ignoresLock }: { engine?: Promise<Engine>; ignoresLock?: true } = {},
   ): Promise<string> {
     this.refuseBusy(lab);
-    this.#preparing.add(lab);
+    this.#labsBeingPlanned.add(lab);
     let unlock = () => {};
     try {
       const deps = { ...this.deps, engine: await (newLabEngine ?? this.deps.engine.getForLab(lab)) };
-      unlock = await this.#lock(deps, lab, ignoresLock);
-      const plan = await prepare(new RunPlanner(deps, this.subnets), deps);
-      const approve = (steps: readonly Step[]) =>
+      unlock = await this.#acquireLock(deps, lab, ignoresLock);
+      const plan = await preparePlan(new RunPlanner(deps, this.subnets), deps);
+      const assertApproved = (steps: readonly Step[]) =>
         refuseUnapprovedSteps(deps.recipes, steps, () => deps.engine.list(lab));
-      // `approve` throws if the steps need an approval that the user has not given. The run calls it too, but calling
-      // it here first means that a refusal leaves no failed run behind.
-      await approve(plan.steps);
-      // Once another run changes the lab, an earlier failed run cannot safely be retried or undone, so mark it as kept.
+      // The run checks the user's approval too, but checking it here first means that a refusal leaves no failed run
+      // behind.
+      await assertApproved(plan.steps);
+      // Once another run changes the lab, an earlier failed run cannot safely be retried or undone. So end its wait for
+      // a decision, and keep what it has created.
       for (const run of this.#runs.values()) if (run.lab === lab) run.keep();
       const { engine, images, labs, warningsOf } = deps;
-      const record = labs.record.bind(labs);
+      const recordEvent = labs.record.bind(labs);
       const run = new LiveRun(`run-${randomUUID().slice(0, 8)}`, plan, {
         engine,
         images,
         labs,
-        record,
-        approve,
+        record: recordEvent,
+        approve: assertApproved,
         warningsOf,
       });
       this.#runs.set(run.id, run);
-      this.#forgetOld();
+      this.#dropOldRuns();
       run.watch(() => this.#notifyWatchers());
       this.deps.onRun?.(run);
       this.#trackRun(run, run.run(), unlock);
@@ -168,12 +169,12 @@ export class LiveRuns {
       unlock();
       throw error;
     } finally {
-      this.#preparing.delete(lab);
+      this.#labsBeingPlanned.delete(lab);
     }
   }
 
   /** Takes the lab's cross-process lock. @returns a function that releases it @throws LabError 'lab/busy' */
-  async #lock(deps: RunsDeps, lab: string, ignoresLock = false): Promise<() => void> {
+  async #acquireLock(deps: RunsDeps, lab: string, ignoresLock = false): Promise<() => void> {
     const unlock = await this.deps.lockLab?.(deps.engine, lab);
     // Null means that another process holds the lock. Undefined means that this backend uses no locks.
     const isLockedElsewhere = unlock === null;
@@ -188,9 +189,12 @@ export class LiveRuns {
    * Locks the lab again and continues a failed run with `resume` (a retry or an undo).
    * @returns a promise for the end of the run, wrapped so that it is not awaited here
    */
-  async #resume(runId: string, resume: (run: LiveRun) => Promise<void>): Promise<{ readonly ended: Promise<void> }> {
+  async #resumeFailedRun(
+    runId: string,
+    resume: (run: LiveRun) => Promise<void>,
+  ): Promise<{ readonly ended: Promise<void> }> {
     const { lab } = this.#getFailedRun(runId);
-    const unlock = await this.#lock(await this.getLabDeps(lab), lab);
+    const unlock = await this.#acquireLock(await this.getLabDeps(lab), lab);
     try {
       // Check again, since the state may have changed while this method waited for the lock.
       const run = this.#getFailedRun(runId);
@@ -210,19 +214,19 @@ export class LiveRuns {
 
   /** Lists the labs that a run is changing, or whose run is being planned. */
   protected listBusyLabs(): readonly string[] {
-    return [...this.#preparing, ...[...this.#runs.values()].filter((run) => run.isBusy).map((run) => run.lab)];
+    return [...this.#labsBeingPlanned, ...[...this.#runs.values()].filter((run) => run.isBusy).map((run) => run.lab)];
   }
 
   /**
-   * Records that this run is changing the lab. When `running` ends, it releases what the run has held: the lock, the
-   * observation of the lab, its terminals and its reserved subnets.
+   * Records that this run is changing the lab. When the run ends, releases what it has held: the lock, the observation
+   * of the lab, its terminals and its reserved subnets.
    */
-  #trackRun(run: LiveRun, running: Promise<void>, unlock: () => void): void {
+  #trackRun(run: LiveRun, runEnded: Promise<void>, unlock: () => void): void {
     const { labs } = this.deps;
     labs.setRun(run.lab, run.id, { isDeploy: run.kind === 'deploy' });
     const stopObserving = run.kind === 'destroy' ? () => undefined : observeDuringRun(run, labs);
     const releaseTerminals = run.kind === 'restore-snapshot' ? this.deps.holdTerminals?.(run.lab) : undefined;
-    void running.finally(() => {
+    void runEnded.finally(() => {
       unlock();
       stopObserving();
       releaseTerminals?.();
@@ -252,7 +256,7 @@ export class LiveRuns {
   /** Refuses if the lab is busy. @throws LabError 'lab/busy' while a run of this backend changes the lab */
   refuseBusy(lab: string): void {
     const busyRun = [...this.#runs.values()].find((run) => run.lab === lab && run.isBusy);
-    if (busyRun === undefined && !this.#preparing.has(lab)) return;
+    if (busyRun === undefined && !this.#labsBeingPlanned.has(lab)) return;
     throw new LabError('lab/busy', `${lab} is being changed: ${busyRun?.view().title ?? 'a run is starting'}.`, {
       fix: 'Wait until this has ended, or cancel it.',
     });
@@ -287,7 +291,7 @@ export class LiveRuns {
   }
 
   /** Drops the oldest ended runs beyond `maxEndedRuns`. Failed runs stay, since they await the user's decision. */
-  #forgetOld(): void {
+  #dropOldRuns(): void {
     const endedRuns = [...this.#runs.values()].filter((run) => !run.isBusy && run.state !== 'failed');
     for (const run of endedRuns.slice(0, Math.max(0, endedRuns.length - maxEndedRuns))) this.#runs.delete(run.id);
   }

@@ -4,7 +4,7 @@ import { hasProgram, type HostEnvironment } from '../../lib/host.ts';
 import type { EngineTarget, TargetSource } from '../target.ts';
 import { createVmTarget } from '../vm/target.ts';
 
-const containerEngines: TargetSource = (host) =>
+const listContainerEngines: TargetSource = (host) =>
   Promise.resolve(
     ['docker', 'podman'].map((name) => ({
       ...createContainerTarget(host, name),
@@ -12,18 +12,23 @@ const containerEngines: TargetSource = (host) =>
     })),
   );
 
-const dockerContexts: TargetSource = async (host) =>
+const listDockerContexts: TargetSource = async (host) =>
   (await readDockerContexts(host)).map(({ name }) => createContainerTarget(host, name));
 
-const machines: TargetSource = (host) => Promise.resolve([createVmTarget(host)]);
+const listVmTargets: TargetSource = (host) => Promise.resolve([createVmTarget(host)]);
 
 /** The Incus module is imported lazily because it loads TLS, which most commands do not need. */
-const incusTargets: TargetSource = async (host) => (await import('../incus/target.ts')).listIncusTargets(host);
+const loadIncusTargets: TargetSource = async (host) => (await import('../incus/target.ts')).listIncusTargets(host);
 
 /** One source for each kind of engine target. Add new kinds here. */
-const sources: readonly TargetSource[] = [containerEngines, machines, dockerContexts, incusTargets];
+const targetSources: readonly TargetSource[] = [
+  listContainerEngines,
+  listVmTargets,
+  listDockerContexts,
+  loadIncusTargets,
+];
 
 /** Lists every engine target on which labs might run, in display order. */
 export async function listEngineTargets(host: HostEnvironment): Promise<readonly EngineTarget[]> {
-  return (await Promise.all(sources.map((source) => source(host)))).flat();
+  return (await Promise.all(targetSources.map((source) => source(host)))).flat();
 }

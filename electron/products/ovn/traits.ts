@@ -1,12 +1,16 @@
 import { raftRoleNames, type DatabasePorts, type Replication } from '../../../shared/model/database.ts';
 
-/**
- * The replication protocol of a clustered OVSDB (ovsdb(7)). `electionSpread`, the random part of the election timeout
- * in milliseconds, is `ELECTION_RANGE_MSEC` in ovsdb/raft.c.
- */
+/** The replication protocol of a clustered OVSDB (ovsdb(7)). */
 export const ovsdbRaft: Replication = {
   protocol: 'ovsdb-raft',
-  traits: { decides: 'majority', label: 'ovsdb raft', words: raftRoleNames, listsVoters: true, electionSpread: 1000 },
+  traits: {
+    decides: 'majority',
+    label: 'ovsdb raft',
+    words: raftRoleNames,
+    listsVoters: true,
+    // The random part of the election timeout in milliseconds: `ELECTION_RANGE_MSEC` in ovsdb/raft.c.
+    electionSpread: 1000,
+  },
 };
 
 /** The replication protocol of an active OVSDB server and its backups (ovsdb(7)). */
@@ -21,8 +25,8 @@ export const ovsdbSync: Replication = {
 };
 
 /**
- * The ports of an active-backup database. Peers and clients share one port, because a backup connects to its source as
- * a client.
+ * Returns the ports of an active-backup database. Peers and clients share one port, because a backup connects to the
+ * server that it replicates from as a client.
  */
 export const syncPorts = (port: number): DatabasePorts => ({ peers: port, clients: port });
 

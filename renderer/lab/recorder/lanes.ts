@@ -10,10 +10,10 @@ const words = labWords.recorder;
 const snapshotResumeMs = 15_000;
 
 /**
- * A bar: one period in a lane, which is a row of the flight recorder's timeline. Its kinds are:
- * - `lead`: a database had the same leader, or an address stayed on the same node
+ * A bar: one period in a lane. Its kinds are:
+ * - `lead`: a database had the same leader, or an address or gateway stayed on the same node
  * - `gap`: there was no such node, or there were several
- * - `held`: a gap caused only by a snapshot
+ * - `held`: a gap caused only by a snapshot, which pauses the nodes
  * - `fault`: the same links were faulty
  */
 export interface LaneBar {
@@ -76,15 +76,15 @@ function listGatewaySubjects(
   events: readonly LabEvent[],
 ): readonly LaneSubject[] {
   if (gateways.length === 0) return [];
-  // The gateways of a cloud all lead to the same network, so name them after their routers.
+  // In a cloud, all gateways lead to the same network, so their routers' names tell them apart best.
   const aliasByRouter = new Map(routers.map(({ name, alias }) => [name, alias]));
   const routerAliasByPort = new Map(ports.map(({ name, parent }) => [name, aliasByRouter.get(parent)]));
   const subjects = gateways.map(({ port }) => ({
     id: `gateway ${port}`,
     title: words.gateway(routerAliasByPort.get(port) ?? port),
   }));
-  // An event with the action `on` reports where a gateway is. It is a move only if the gateway was on a node before,
-  // which the attribute `was` names.
+  // An event with the action `on` reports which node a gateway is on. It is a move only if the attribute `was` names a
+  // previous node.
   const moves = events.filter(({ action, attributes }) => action === 'on' && attributes['was'] !== '');
   const getLastMoveIndex = ({ id }: LaneSubject) => moves.findLastIndex(({ actor_id }) => actor_id === id);
   const chosenSubjects = subjects
@@ -97,22 +97,23 @@ function listGatewaySubjects(
  * Builds the bars of each lane by replaying the events of its subject. An event that changes the subject's state closes
  * the open bar (the bar without an end) and starts a new one. A lane is empty until its first event. Every bar also
  * ends when the recorder stops or starts, because nothing is observed in between.
- * @param isSaving true from the moment that a snapshot pauses the servers until they respond again
+ * @param isSnapshotInProgress true from the moment that a snapshot pauses the servers until they respond again
  */
 export function buildRecorderLanes(
   events: readonly LabEvent[],
   subjects: readonly LaneSubject[],
-  isSaving = false,
+  isSnapshotInProgress = false,
 ): readonly RecorderLane[] {
   const snapshots = listSnapshotRuns(events);
-  // A gap is due to a snapshot if it starts during the snapshot and ends soon after it. A gap that is still open counts
-  // only while `isSaving`.
+  // A gap is due to a snapshot if it starts during the snapshot and ends soon after it. A gap that is still open only
+  // counts while a snapshot is in progress.
   const isSnapshotGap = (bar: LaneBar) =>
     bar.kind === 'gap' &&
     snapshots.some((snapshot) => {
       const startsDuringSnapshot = bar.from >= snapshot.from && bar.from <= snapshot.to;
-      const assumedEnd = isSaving ? snapshot.to : Infinity;
-      return startsDuringSnapshot && (bar.to ?? assumedEnd) <= snapshot.to + snapshotResumeMs;
+      const assumedEndOfOpenGap = isSnapshotInProgress ? snapshot.to : Infinity;
+      const endsSoonAfterSnapshot = (bar.to ?? assumedEndOfOpenGap) <= snapshot.to + snapshotResumeMs;
+      return startsDuringSnapshot && endsSoonAfterSnapshot;
     });
   return subjects.map(({ id, title, noPrimaryLabel }) => {
     const bars: LaneBar[] = [];
@@ -120,17 +121,18 @@ export function buildRecorderLanes(
       const lastBar = bars.at(-1);
       if (lastBar?.to === null) bars[bars.length - 1] = { ...lastBar, to: at };
     };
-    let leader = '';
+    let lastLeader = '';
     for (const event of events) {
       if (event.type === 'recorder') closeOpenBar(Date.parse(event.timestamp));
       if (event.actor_id !== id) continue;
       if (event.action === 'heal') closeOpenBar(Date.parse(event.timestamp));
       const lastBar = bars.at(-1);
-      if (event.action === 'leader' || event.action === 'active') leader = event.attributes['node'] ?? '';
+      if (event.action === 'leader' || event.action === 'active') lastLeader = event.attributes['node'] ?? '';
       // A new term under the same leader starts a new bar, so treat it as an election of that leader.
-      const isReelected = event.action === 'term' && lastBar?.to === null && lastBar.kind === 'lead' && leader !== '';
-      const newBar = findStartedBar(
-        isReelected ? { ...event, action: 'leader', attributes: { ...event.attributes, node: leader } } : event,
+      const hasKnownLeader = lastBar?.to === null && lastBar.kind === 'lead' && lastLeader !== '';
+      const isReelected = event.action === 'term' && hasKnownLeader;
+      const newBar = buildBarStartedBy(
+        isReelected ? { ...event, action: 'leader', attributes: { ...event.attributes, node: lastLeader } } : event,
         noPrimaryLabel,
       );
       if (newBar === null) continue;
@@ -151,7 +153,7 @@ export function buildRecorderLanes(
  * Returns the bar that an event starts. Null for events that do not change who leads, where an address is, or which
  * links are faulty.
  */
-function findStartedBar(event: LabEvent, noPrimaryLabel: string | undefined): LaneBar | null {
+function buildBarStartedBy(event: LabEvent, noPrimaryLabel: string | undefined): LaneBar | null {
   const { type, action, attributes } = event;
   const buildBar = (kind: LaneBar['kind'], label: string): LaneBar => ({
     kind,
@@ -161,14 +163,14 @@ function findStartedBar(event: LabEvent, noPrimaryLabel: string | undefined): La
   });
   if (type === 'link') return action === 'heal' ? null : buildBar('fault', event.actor_name);
   if (type === 'entity') {
-    // An entity is an address or a gateway. The nodes that have it are separated by commas, in an attribute that
-    // depends on the action: `is` for the action `on`, and `on` for any other action.
-    const listedNodes = attributes[action === 'on' ? 'is' : 'on'];
-    const nodes = action === 'removed' ? '' : listedNodes;
-    if (nodes === undefined) return null;
-    if (nodes === '') return buildBar('gap', words.onNoNode);
-    const isOnSeveralNodes = nodes.includes(',');
-    return buildBar(isOnSeveralNodes ? 'gap' : 'lead', nodes);
+    // An entity is an address or a gateway. An attribute lists the nodes that have it, separated by commas. That
+    // attribute is named `is` if the action is `on`, and is otherwise named `on`.
+    const nodesAttribute = attributes[action === 'on' ? 'is' : 'on'];
+    const holderList = action === 'removed' ? '' : nodesAttribute;
+    if (holderList === undefined) return null;
+    if (holderList === '') return buildBar('gap', words.onNoNode);
+    const isOnSeveralNodes = holderList.includes(',');
+    return buildBar(isOnSeveralNodes ? 'gap' : 'lead', holderList);
   }
   if (type !== 'database') return null;
   if (action === 'leader' || action === 'active') {
@@ -178,7 +180,8 @@ function findStartedBar(event: LabEvent, noPrimaryLabel: string | undefined): La
   }
   if (action === 'quorum') return buildBar('lead', words.quorum);
   if (action === 'split') return buildBar('gap', words.split(attributes['nodes'] ?? ''));
-  // `words.nobody` has a label for each action that leaves a database without a leader, such as `no-leader`.
-  const label = (action === 'none-active' ? noPrimaryLabel : undefined) ?? words.nobody[action];
+  // Each action that leaves a database without a leader, such as `no-leader`, has a label. Other actions start no bar.
+  const productLabel = action === 'none-active' ? noPrimaryLabel : undefined;
+  const label = productLabel ?? words.nobody[action];
   return label === undefined ? null : buildBar('gap', label);
 }

@@ -4,13 +4,13 @@ import { noRole } from '../../../shared/model/members.ts';
 const inQuotes = (title: string) => `"${title}"`;
 
 /**
- * The user interface texts of runs such as a deploy: their steps, confirmation dialogs (`ask`) and receipts. In a
- * dialog, `…Lead` is the explanation under the question, and `…Go` is the confirm button.
+ * The user interface texts of runs such as a deploy: their steps, confirmation dialogs and receipts. In a dialog, a
+ * lead is the explanation under the question.
  */
 export const runWords = {
   ask: {
     startAll: 'Start all nodes',
-    anyway: (does: string) => `${does} anyway`,
+    anyway: (actionTitle: string) => `${actionTitle} anyway`,
     stopAll: (lab: string) => `Stop all nodes of ${lab}?`,
     stopAllLead: 'Its databases are not available until you start the nodes again. No data is lost.',
     nodes: 'Nodes',
@@ -21,15 +21,15 @@ export const runWords = {
     containers: 'Containers',
     networks: 'Networks',
     terminals: 'Terminals',
-    openTerminals: (number: number) => `${number} open`,
+    openTerminals: (count: number) => `${count} open`,
     imageKept: 'The node image is kept.',
     snapshots: 'Snapshots',
     snapshotsUnknown: 'all (their names could not be loaded yet)',
     snapshotsKept: (snapshots: string) => `The node image and these snapshots are kept: ${snapshots}.`,
     keepSnapshots: (lab: string) => `Keep the snapshots, to restore ${lab} later`,
     destroyGo: (lab: string) => `Destroy ${lab}`,
-    cancel: (what: string, stepNumber: number, stepCount: number) =>
-      `Cancel ${what} at step ${stepNumber} of ${stepCount}?`,
+    cancel: (runName: string, stepNumber: number, stepCount: number) =>
+      `Cancel ${runName} at step ${stepNumber} of ${stepCount}?`,
     cancelLead: (objects: string) => `This removes everything created so far: ${objects}.`,
     cancelGo: 'Cancel and remove',
     cancelRestore: (lab: string) =>
@@ -37,14 +37,14 @@ export const runWords = {
     cancelRestoreGo: 'Cancel the restore',
     partOfSnapshot: (lab: string) => `This removes what was saved so far. ${lab} itself does not change.`,
     continue: 'Continue',
-    undo: (what: string) => `Undo ${what}?`,
+    undo: (runName: string) => `Undo ${runName}?`,
     undoLead: (objects: string) => `This removes everything this run created: ${objects}.`,
     undoGo: 'Undo and remove',
     nothing: 'nothing yet',
   },
 
   run: {
-    stepCount: (number: number) => `Steps (${number})`,
+    stepCount: (count: number) => `Steps (${count})`,
     /** The name of each kind of run, as it follows "Cancel" and "Undo". */
     what: {
       deploy: 'the deploy',
@@ -92,8 +92,8 @@ export const runWords = {
     cancelling: 'Cancelling…',
     cancellingNote: 'Waiting for the running commands to end. Then everything created so far is removed.',
     cancellingDestroy: 'Waiting for the running commands to end. What was already removed is gone.',
-    undone: (remained: number) =>
-      remained === 0 ? 'Everything it created was removed.' : 'Some of what it created could not be removed.',
+    undone: (leftoverCount: number) =>
+      leftoverCount === 0 ? 'Everything it created was removed.' : 'Some of what it created could not be removed.',
     destroyCancelled: 'What was already removed is gone. Everything else was kept.',
     cancellingRestore: 'Waiting for the current step to end.',
     partlyRestored: (lab: string) => `${lab} is only partly restored.`,
@@ -114,8 +114,8 @@ export const runWords = {
     undo: 'Undo…',
     shell: (node: string) => `Shell on ${node}`,
     openLab: (lab: string) => `Open ${lab}`,
-    more: (number: number) => `and ${number} more`,
-    commands: (number: number) => formatCountWithNoun(number, 'command'),
+    more: (count: number) => `and ${count} more`,
+    commands: (count: number) => formatCountWithNoun(count, 'command'),
     reveal: 'Show secret',
     hide: 'Hide secret',
     finished: (title: string, time: string) => `${title}: done in ${time}`,
@@ -126,9 +126,9 @@ export const runWords = {
     exit: (code: number) => `exit ${code}`,
     expectedExit: (code: number) => `failed as expected, exit ${code}`,
     expectedExitWhy: 'This step shows that the command is refused.',
-    output: (what: string) => `Output of ${what}`,
-    created: (containers: number, networks: number) =>
-      `${formatCountWithNoun(containers, 'container')} and ${formatCountWithNoun(networks, 'network')}`,
+    output: (commandLine: string) => `Output of ${commandLine}`,
+    created: (containerCount: number, networkCount: number) =>
+      `${formatCountWithNoun(containerCount, 'container')} and ${formatCountWithNoun(networkCount, 'network')}`,
     createdSoFar: (objects: string) => `Created so far: ${objects}. Cancel removes all of it.`,
     createdNothing: 'Nothing created so far.',
     actionChanges: 'Changes that the commands made in the cluster are kept.',
@@ -136,7 +136,10 @@ export const runWords = {
     announceStep: (stepNumber: number, stepCount: number, title: string) =>
       `Step ${stepNumber} of ${stepCount}: ${title}`,
     announceFailure: (title: string, message: string) => `${inQuotes(title)} failed. ${message}`,
-    /** The stages of a node joining a cluster. `when` says what has to be observed for a stage to count as reached. */
+    /**
+     * The stages of a node joining a cluster. Each has a condition that must be observed for the stage to count as
+     * reached.
+     */
     join: {
       title: (node: string) => `Stages of the join of ${node}`,
       token: (node: string) => ({ title: 'token', when: `a member creates a token for ${node}` }),
@@ -146,8 +149,9 @@ export const runWords = {
       role: 'role',
       roleWhen: (node: string, role: string) =>
         role === noRole ? `${node} has a role other than ${noRole}` : `${node} is listed as ${role}`,
-      done: (when: string, time: string) => (time === '' ? `Observed: ${when}.` : `Observed at ${time}: ${when}.`),
-      notYet: (when: string) => `Not observed yet: ${when}.`,
+      done: (condition: string, time: string) =>
+        time === '' ? `Observed: ${condition}.` : `Observed at ${time}: ${condition}.`,
+      notYet: (condition: string) => `Not observed yet: ${condition}.`,
       noCopy: (node: string) => `${node} joined, but has no copy.`,
       earlier: 'earlier',
     },
@@ -159,7 +163,7 @@ export const runWords = {
       remained: 'Remaining',
       nothingRemained: 'Nothing is left.',
       keptSnapshots: 'You can restore the lab from them in Results.',
-      terminals: (number: number) => `${number} closed`,
+      terminals: (count: number) => `${count} closed`,
       in: (time: string) => `in ${time}`,
       kinds: { container: 'Containers', network: 'Networks', volume: 'Volumes', snapshot: 'Snapshots' },
     },

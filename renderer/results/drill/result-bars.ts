@@ -10,29 +10,35 @@ export interface DrillBar {
 }
 
 /**
- * Describes a drill's variant: its recipe, unless the lab's name starts with it, and `way`, the route by which clients
- * reach the servers, if the recipe has several.
+ * Describes a drill's variant: its recipe, unless the lab's name starts with it, and the route by which clients reach
+ * the servers, if the recipe has several.
  */
-export function describeDrillVariant({ lab, recipe, way }: Pick<StoredDrill, 'lab' | 'recipe' | 'way'>): string {
-  return [...(lab.startsWith(recipe) ? [] : [recipe]), ...(way === undefined ? [] : [way])].join(', ');
+export function describeDrillVariant({
+  lab,
+  recipe,
+  way: clientRoute,
+}: Pick<StoredDrill, 'lab' | 'recipe' | 'way'>): string {
+  return [...(lab.startsWith(recipe) ? [] : [recipe]), ...(clientRoute === undefined ? [] : [clientRoute])].join(', ');
 }
 
-/**
- * Builds the drills' bars on a shared axis. `end` is the length of the axis in milliseconds, which the longest bar
- * reaches.
- */
+/** Builds the drills' bars on a shared axis, which is as long as the longest bar. */
 export function buildDrillBars(drills: readonly StoredDrill[]): {
   readonly end: number;
   readonly bars: readonly DrillBar[];
 } {
-  // A drill's `leader` and `write` both count from the fault, in milliseconds, and are null if they never happened.
-  const end = Math.max(0, ...drills.flatMap(({ leader, write }) => [leader ?? 0, write ?? 0]));
-  const toFraction = (ms: number) => (end === 0 ? 0 : ms / end);
+  // A drill has the times from the fault until the new leader (`leader`) and until the first write (`write`). A time is
+  // null if that never happened.
+  const axisLengthMs = Math.max(
+    0,
+    ...drills.flatMap(({ leader: leaderMs, write: writeMs }) => [leaderMs ?? 0, writeMs ?? 0]),
+  );
+  const toFraction = (ms: number) => (axisLengthMs === 0 ? 0 : ms / axisLengthMs);
   return {
-    end,
+    end: axisLengthMs,
     bars: drills.map((drill) => {
-      const leader = Math.max(0, drill.leader ?? 0);
-      return { drill, leader: toFraction(leader), write: toFraction(Math.max(0, (drill.write ?? 0) - leader)) };
+      const electionMs = Math.max(0, drill.leader ?? 0);
+      const electionToWriteMs = Math.max(0, (drill.write ?? 0) - electionMs);
+      return { drill, leader: toFraction(electionMs), write: toFraction(electionToWriteMs) };
     }),
   };
 }

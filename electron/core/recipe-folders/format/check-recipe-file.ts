@@ -22,16 +22,15 @@ export function checkRecipeFile(
 
 /**
  * Runs the author's checks: first on each script, then on services, `connect` and `causes`. A script is checked through
- * its outline, which lists its syntax errors, commands and variables. `findings` collects the results under a path of
- * YAML keys: `refuse` adds a validation error and `warn` a warning, each as `[message, fix]` with an optional offset
- * into the value.
+ * its outline, which lists its syntax errors, commands and variables. Each error (`findings.refuse`) or warning has a
+ * path of YAML keys, a `[message, fix]` pair, and optionally an offset into the value.
  */
 function checkForAuthor(recipe: RecipeFile, findings: ValidationFindings): void {
   const scripts = listRecipeScripts(recipe);
   // Cache the outlines, because YAML aliases can repeat a long script many times.
   const outlineCache = new Map<string, ScriptOutline>();
   const outlines = scripts.map((script) => {
-    const outline = outlineCache.get(script.text) ?? parseScript(script.text);
+    const outline = outlineCache.get(script.text) ?? outlineScriptSafely(script.text);
     outlineCache.set(script.text, outline);
     return checkScript(script, outline, recipe, findings);
   });
@@ -45,11 +44,11 @@ function checkForAuthor(recipe: RecipeFile, findings: ValidationFindings): void 
  * commands.
  */
 function warnAboutCausePatterns({ causes }: RecipeFile, findings: ValidationFindings): void {
-  for (const [index, { pattern, command }] of causes.entries()) {
+  for (const [index, { pattern: patterns, command }] of causes.entries()) {
     const pathOf = (key: string) => ['causes', index, key];
-    const hasOnlyWildcards = pattern.some((text) => /^[*\s]*$/.test(text));
+    const hasOnlyWildcards = patterns.some((text) => /^[*\s]*$/.test(text));
     // A leading `^`, a `.*`, a class such as `\d`, or a trailing `$`.
-    const looksLikeRegex = pattern.some((text) => /^\^|\.\*|\\[dsw]|\$$/.test(text));
+    const looksLikeRegex = patterns.some((text) => /^\^|\.\*|\\[dsw]|\$$/.test(text));
     if (hasOnlyWildcards)
       findings.warn(pathOf('pattern'), ['This pattern matches every line.', 'Use words of the error.']);
     else if (looksLikeRegex)
@@ -57,7 +56,7 @@ function warnAboutCausePatterns({ causes }: RecipeFile, findings: ValidationFind
         'A pattern is not a regular expression.',
         'Only `*` is special: it stands for any characters.',
       ]);
-    if (command !== null && parseScript(command).errors.length > 0)
+    if (command !== null && outlineScriptSafely(command).errors.length > 0)
       findings.warn(pathOf('command'), ['Bash cannot read this command.', 'Check its quotes and brackets.']);
   }
 }
@@ -75,8 +74,8 @@ function checkScript(
   const { path } = script;
   if (!findings.wasRead(path)) return null;
   checkYamlPitfalls(script, recipe, findings);
-  const [error] = outline.errors.toSorted((a, b) => a.at - b.at);
-  if (error !== undefined) {
+  const [firstError] = outline.errors.toSorted((a, b) => a.at - b.at);
+  if (firstError !== undefined) {
     // `PLAIN` is YAML's name for a value without quotes or a block indicator.
     const mayBeTruncated = findings.findLeaf(path)?.scalar?.type === 'PLAIN';
     const fix = mayBeTruncated
@@ -85,8 +84,8 @@ function checkScript(
     findings.refuse(
       path,
       // Characters other than printable ASCII are shown as `?`.
-      [`Bash cannot read this script: ${error.text.replaceAll(/[^ -~]/g, '?').slice(0, 100)}.`, fix],
-      error.at,
+      [`Bash cannot read this script: ${firstError.text.replaceAll(/[^ -~]/g, '?').slice(0, 100)}.`, fix],
+      firstError.at,
     );
     return null;
   }
@@ -95,8 +94,8 @@ function checkScript(
   return outline;
 }
 
-/** Outlines a script. Excessive nesting becomes a syntax error rather than an exception. */
-function parseScript(text: string): ScriptOutline {
+/** Returns the outline of a script. Excessive nesting becomes a syntax error rather than an exception. */
+function outlineScriptSafely(text: string): ScriptOutline {
   try {
     return outlineScript(text);
   } catch (error) {
@@ -117,30 +116,31 @@ function parseScript(text: string): ScriptOutline {
  */
 function checkYamlPitfalls(script: RecipeScript, recipe: RecipeFile, findings: ValidationFindings): void {
   const { path, text } = script;
-  const useBlockFix = 'Write `|` after the colon, and the script in the lines below it.';
-  const hiddenCharacterAt = findHiddenCharacter(text);
-  if (hiddenCharacterAt !== -1)
+  const literalBlockAdvice = 'Write `|` after the colon, and the script in the lines below it.';
+  const hiddenCharacterOffset = findHiddenCharacter(text);
+  if (hiddenCharacterOffset !== -1)
     findings.refuse(
       path,
       [
-        `This script has the invisible character ${formatCodePoint(text.charAt(hiddenCharacterAt))}.`,
+        `This script has the invisible character ${formatCodePoint(text.charAt(hiddenCharacterOffset))}.`,
         "Remove it, or write it as an escape in `$'…'`.",
       ],
-      hiddenCharacterAt,
+      hiddenCharacterOffset,
     );
-  const { type, tag } = findings.findLeaf(path)?.scalar ?? {};
-  if (tag === '!') findings.refuse(path, ['YAML drops the `!` at the start of this script.', useBlockFix]);
+  const { type: scalarStyle, tag } = findings.findLeaf(path)?.scalar ?? {};
+  if (tag === '!') findings.refuse(path, ['YAML drops the `!` at the start of this script.', literalBlockAdvice]);
   // The lines as written in the YAML file. The first line of a folded block is only its `>`.
-  const lines = findings
+  const sourceLines = findings
     .getSource(path)
     .trim()
     .split(/\n\s*/)
-    .slice(type === 'BLOCK_FOLDED' ? 1 : 0);
+    .slice(scalarStyle === 'BLOCK_FOLDED' ? 1 : 0);
   // A line starts a new command if it begins with a word or `[`, and the previous line does not end in `|`, `&` or `;`.
   const beginsCommand = (line: string, index: number) =>
-    index > 0 && /^[\w[]/.test(line) && !/[|&;]$/.test(lines[index - 1] ?? '');
-  if ((type === 'PLAIN' || type === 'BLOCK_FOLDED') && lines.some(beginsCommand))
-    findings.warn(path, ['YAML joins the lines of this script into one.', useBlockFix]);
+    index > 0 && /^[\w[]/.test(line) && !/[|&;]$/.test(sourceLines[index - 1] ?? '');
+  const joinsLines = scalarStyle === 'PLAIN' || scalarStyle === 'BLOCK_FOLDED';
+  if (joinsLines && sourceLines.some(beginsCommand))
+    findings.warn(path, ['YAML joins the lines of this script into one.', literalBlockAdvice]);
   const { all: availableVariables } = listScriptVariables(script, recipe);
   // Matches `{{name}}` and `{{ name }}`.
   for (const { 1: name = '', index } of text.matchAll(/\{\{ ?(\w+) ?\}\}/g))
@@ -148,7 +148,7 @@ function checkYamlPitfalls(script: RecipeScript, recipe: RecipeFile, findings: V
       findings.warn(path, ['Quorate never changes the text of a script.', `Write \`$${name}\`.`], index);
 }
 
-const installers = ['apt', 'apt-get', 'pip', 'pip3'];
+const packageManagers = ['apt', 'apt-get', 'pip', 'pip3'];
 
 /**
  * Warns about typographic characters, `eval` and package installation in a script, and checks that the services it
@@ -160,7 +160,7 @@ function checkCommands(
   recipe: RecipeFile,
   findings: ValidationFindings,
 ): void {
-  for (const { text, at } of unquotedFragments) {
+  for (const { text, at: offset } of unquotedFragments) {
     // Matches typographic quotes, non-breaking spaces, and a leading typographic dash.
     const { 0: character, index = 0 } = /[“”„‘’‚\u00a0\u202f]|^[–—]/.exec(text) ?? {};
     if (character === undefined) continue;
@@ -171,35 +171,39 @@ function checkCommands(
         `Bash does not take ${formatCodePoint(character)} (${character}) for ${intended}.`,
         `Type a plain ${replacement} instead.`,
       ],
-      at + index,
+      offset + index,
     );
     break; // One such warning per script is enough.
   }
-  for (const [name, ...args] of commands) {
-    if (name?.text === 'eval')
+  for (const [program, ...args] of commands) {
+    if (program?.text === 'eval')
       findings.warn(
         path,
         ['`eval` runs whatever is in the values that it gets.', 'Use an array for a list of arguments.'],
-        name.at,
+        program.at,
       );
-    if (name !== undefined && installers.includes(name.text) && args.some(({ text }) => text === 'install'))
-      findings.warn(path, ['Nodes cannot reach the internet.', 'Install packages in the Dockerfile.'], name.at);
+    if (program !== undefined && packageManagers.includes(program.text) && args.some(({ text }) => text === 'install'))
+      findings.warn(path, ['Nodes cannot reach the internet.', 'Install packages in the Dockerfile.'], program.at);
   }
   const checkReference = createReferenceChecker(recipe, findings);
-  for (const { name, at } of listServiceCommands(commands)) {
+  for (const { name, at: offset } of listServiceCommands(commands)) {
     // A name such as `$service` is only known when the script runs.
     const isLiteralName = /^[\w-]+$/.test(name);
-    if (isLiteralName) checkReference(path, name, 'service', at);
+    if (isLiteralName) checkReference(path, name, 'service', offset);
   }
 }
 
-/** Lists each service that a `systemctl` command names, with the verb. */
+/** Lists each service that a `systemctl` command names, with the command's verb, such as `enable`. */
 function listServiceCommands(commands: ScriptOutline['commands']) {
   return commands.flatMap(([program, ...args]) => {
     const [verb, ...names] = program?.text === 'systemctl' ? args.filter(({ text }) => !text.startsWith('-')) : [];
     // Skip `kill`, whose arguments may include a signal name.
     if (verb?.text === 'kill') return [];
-    return names.map(({ text, at }) => ({ verb: verb?.text, name: text.replace(/\.service$/, ''), at }));
+    return names.map(({ text, at: offset }) => ({
+      verb: verb?.text,
+      name: text.replace(/\.service$/, ''),
+      at: offset,
+    }));
   });
 }
 

@@ -14,7 +14,7 @@ const idleTimeoutMs = 30 * 60_000;
 interface OpenTransfer {
   readonly transfer: DataTransfer;
   idleTimer?: NodeJS.Timeout;
-  /** Resolves when the run that loads the transfer's files has ended. */
+  /** Set once a load has been started. Resolves when its run has ended. */
   loaded?: Promise<void>;
 }
 
@@ -31,12 +31,13 @@ export class DataTransfers {
 
   /** Opens a transfer. @returns its id @throws LabError 'input/*' */
   async open(request: DataRequest, signal: AbortSignal): Promise<string> {
-    if (request.inputs.length > 0) this.runs.refuseBusy(request.lab);
+    const isLoad = request.inputs.length > 0;
+    if (isLoad) this.runs.refuseBusy(request.lab);
     const id = randomUUID();
     this.#transfersById.set(id, {
       transfer: await DataTransfer.open(await this.runs.getLabDeps(request.lab), request),
     });
-    // An empty call starts the idle timer, and closes the transfer if `signal` was aborted meanwhile.
+    // A call that does nothing still starts the idle timer, and closes the transfer if `signal` was aborted meanwhile.
     return this.use(id, signal, async () => id);
   }
 
@@ -45,16 +46,17 @@ export class DataTransfers {
    * @throws LabError
    */
   async use<T>(id: string, signal: AbortSignal, call: (transfer: DataTransfer) => Promise<T>): Promise<T> {
-    const entry = this.#find(id);
-    // Ignore a failure to close. If the client is still connected, its `data.close` call reports the error.
-    const abandon = () => void entry.transfer.close().catch(() => undefined);
+    const entry = this.#requireEntry(id);
+    // Ignore a failure to close. If the client is still connected, its own call to close the transfer reports the
+    // error.
+    const closeQuietly = () => void entry.transfer.close().catch(() => undefined);
     clearTimeout(entry.idleTimer);
-    signal.addEventListener('abort', abandon);
-    if (signal.aborted) abandon();
+    signal.addEventListener('abort', closeQuietly);
+    if (signal.aborted) closeQuietly();
     try {
       return await call(entry.transfer);
     } finally {
-      signal.removeEventListener('abort', abandon);
+      signal.removeEventListener('abort', closeQuietly);
       entry.idleTimer = setTimeout(() => void this.close(id).catch(() => undefined), idleTimeoutMs).unref();
     }
   }
@@ -62,25 +64,27 @@ export class DataTransfers {
   /** Subscribes to a transfer's progress messages; see {@link DataTransfer.watch}. */
   watch(id: string, listener: (text: string | null) => void): () => void {
     listener(null); // A subscription sends a value at once, and there is no message yet.
-    return this.#find(id).transfer.watch(listener);
+    return this.#requireEntry(id).transfer.watch(listener);
   }
 
   /**
-   * Starts the run that loads the checked files.
+   * Starts the run that loads the transfer's files into the lab. The client has already had them checked.
    * @returns the id of the run
    * @throws LabError 'input/*' before anything is changed
    */
   async load(id: string, ignoreErrors: boolean): Promise<string> {
-    const entry = this.#find(id);
+    const entry = this.#requireEntry(id);
     const { transfer } = entry;
     const options = { ignoreErrors, stateFolder: this.stateFolder };
-    const starting = this.runs.change(describeLoadRun(transfer), (_plans, deps) => planLoad(deps, transfer, options));
-    entry.loaded = starting.then(
-      (runId) => this.#whenEnded(runId),
-      // The caller gets this error through `starting`.
+    const runIdPromise = this.runs.change(describeLoadRun(transfer), (_plans, deps) =>
+      planLoad(deps, transfer, options),
+    );
+    entry.loaded = runIdPromise.then(
+      (runId) => this.#waitForRunEnd(runId),
+      // The caller gets this error through `runIdPromise`.
       () => undefined,
     );
-    return starting;
+    return runIdPromise;
   }
 
   /**
@@ -95,7 +99,7 @@ export class DataTransfers {
     await entry?.transfer.close();
   }
 
-  async #whenEnded(runId: string): Promise<void> {
+  async #waitForRunEnd(runId: string): Promise<void> {
     let unwatch = () => {};
     await new Promise<void>((resolve) => {
       unwatch = this.runs.watch(runId, (run) => {
@@ -105,7 +109,7 @@ export class DataTransfers {
     unwatch();
   }
 
-  #find(id: string): OpenTransfer {
+  #requireEntry(id: string): OpenTransfer {
     const entry = this.#transfersById.get(id);
     if (entry !== undefined) return entry;
     throw new LabError('input/unknown', 'Quorate no longer has the file. Nothing was changed.', {

@@ -38,7 +38,7 @@ export async function saveMemory(qmp: QmpClient, folder: string, file: string): 
 export async function loadMemory(qmp: QmpClient, folder: string, file: string): Promise<void> {
   const socketName = 'load.sock';
   await qmp.run('migrate-incoming', { uri: `unix:${socketName}` });
-  const socket = await connectToQemuSocket(`${folder}/${socketName}`, () => Promise.resolve(true));
+  const socket = await connectToQemuSocket(`${folder}/${socketName}`, /* isRunning */ () => Promise.resolve(true));
   await copyWithCat(socket, 'from', file);
   await waitForMigration(qmp);
   await rm(`${folder}/${socketName}`, { force: true });

@@ -13,68 +13,75 @@ import {
  * those nodes filled in.
  */
 export class StepNodes {
-  #written: Walkthrough;
-  #found: FoundNodes;
-  #walkthrough: Walkthrough | null = null;
+  #unresolvedWalkthrough: Walkthrough;
+  #nodesByVariable: FoundNodes;
+  #cachedWalkthrough: Walkthrough | null = null;
 
   constructor(
     private readonly deps: { readonly client: Pick<BackendClient, 'subscribe'>; readonly lab: string },
-    written: Walkthrough,
-    found: Readonly<Record<string, string>> = {},
+    unresolvedWalkthrough: Walkthrough,
+    nodesByVariable: Readonly<Record<string, string>> = {},
   ) {
-    this.#written = written;
-    this.#found = new Map(Object.entries(found));
+    this.#unresolvedWalkthrough = unresolvedWalkthrough;
+    this.#nodesByVariable = new Map(Object.entries(nodesByVariable));
   }
 
   /** The walkthrough as in its file, with the variables unresolved. */
   get unresolvedWalkthrough(): Walkthrough {
-    return this.#written;
+    return this.#unresolvedWalkthrough;
   }
 
   set unresolvedWalkthrough(walkthrough: Walkthrough) {
-    this.#written = walkthrough;
-    this.#walkthrough = null;
+    this.#unresolvedWalkthrough = walkthrough;
+    this.#cachedWalkthrough = null;
   }
 
+  /** The walkthrough with the resolved variables replaced by their nodes. */
   get walkthrough(): Walkthrough {
-    const { steps } = this.#written;
-    return (this.#walkthrough ??= {
-      ...this.#written,
-      steps: steps.map((step) => substituteFoundNodes(step, this.#found)),
+    const { steps } = this.#unresolvedWalkthrough;
+    return (this.#cachedWalkthrough ??= {
+      ...this.#unresolvedWalkthrough,
+      steps: steps.map((step) => substituteFoundNodes(step, this.#nodesByVariable)),
     });
   }
 
   get resolvedNodes(): Record<string, string> {
-    return Object.fromEntries(this.#found);
+    return Object.fromEntries(this.#nodesByVariable);
   }
 
   /** Whether a step uses a variable that has not been resolved. */
-  hasUnresolvedVariables(step: number): boolean {
-    return listFindVariablesUsed(this.#written, step).some((name) => !this.#found.has(name));
+  hasUnresolvedVariables(stepIndex: number): boolean {
+    return listFindVariablesUsed(this.#unresolvedWalkthrough, stepIndex).some(
+      (name) => !this.#nodesByVariable.has(name),
+    );
   }
 
   /**
    * Resolves the variables that a step uses.
    * @throws LabError 'step/timeout' with the last reason why no node matched, or 'cancelled'
    */
-  async resolve(step: number, signal: AbortSignal): Promise<void> {
-    const resolved = await resolveFindVariables(this.#written, step, this.#found, { ...this.deps, signal });
-    if (!signal.aborted) this.#set(new Map([...resolved, ...this.#found]));
+  async resolve(stepIndex: number, signal: AbortSignal): Promise<void> {
+    const newlyResolved = await resolveFindVariables(this.#unresolvedWalkthrough, stepIndex, this.#nodesByVariable, {
+      ...this.deps,
+      signal,
+    });
+    // A variable that already has a node keeps it.
+    if (!signal.aborted) this.#setNodesByVariable(new Map([...newlyResolved, ...this.#nodesByVariable]));
   }
 
   /**
    * Forgets the variables that this step and later ones introduce, because the lab has been restored to the state
    * before them.
    */
-  forgetFrom(step: number): void {
-    const later = this.#written.steps.flatMap((_, index) =>
-      index < step ? [] : listFindVariablesIntroduced(this.#written, index),
+  forgetFrom(stepIndex: number): void {
+    const variablesToForget = this.#unresolvedWalkthrough.steps.flatMap((_, index) =>
+      index < stepIndex ? [] : listFindVariablesIntroduced(this.#unresolvedWalkthrough, index),
     );
-    this.#set(new Map([...this.#found].filter(([name]) => !later.includes(name))));
+    this.#setNodesByVariable(new Map([...this.#nodesByVariable].filter(([name]) => !variablesToForget.includes(name))));
   }
 
-  #set(found: FoundNodes): void {
-    this.#found = found;
-    this.#walkthrough = null;
+  #setNodesByVariable(nodesByVariable: FoundNodes): void {
+    this.#nodesByVariable = nodesByVariable;
+    this.#cachedWalkthrough = null;
   }
 }

@@ -7,8 +7,8 @@ const quickIntervalMs = 20;
 
 /**
  * Wraps pings in commands that make a new port repeat its ARP requests quickly, and restore the defaults afterwards.
- * ovn-controller can set `ovn-installed` before it has the flows that reply to ARP, and the kernel would only retry
- * after a second.
+ * ovn-controller can mark a port as ready (`ovn-installed`) before it has the flows that reply to ARP. The first
+ * request is then lost, and by default the kernel only retries after a second.
  * @param timeoutSeconds how long each ping may take
  */
 export function withQuickArp(

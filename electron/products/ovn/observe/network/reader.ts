@@ -6,8 +6,8 @@ import { readNetwork } from './network.ts';
 import type { TablesWatch } from './tables-watch.ts';
 import { buildLogicalOutline } from './topology.ts';
 
-/** The contents of one of OVN's databases, and the path of its socket in every node. */
-interface Contents {
+/** The watched tables of one of OVN's databases, and the path of its socket in every node. */
+interface WatchedDatabase {
   readonly watch: TablesWatch;
   readonly socket: string;
 }
@@ -27,31 +27,32 @@ interface DerivedNetwork {
  * second and can have thousands of ports, so the result is memoised until one of its inputs changes.
  */
 export class NetworkReader {
-  #inputs: readonly unknown[] = [];
+  #cacheKey: readonly unknown[] = [];
   #cached: (DerivedNetwork & { readonly outline: Omit<LogicalView, 'nb' | 'sb'> }) | null = null;
 
   constructor(
-    private readonly nb: Contents,
-    private readonly sb: Contents,
+    private readonly nb: WatchedDatabase,
+    private readonly sb: WatchedDatabase,
     private readonly facts: ChassisNodeFacts,
   ) {}
 
   /**
-   * Returns the current logical network, and how far northd and the chassis lag behind it.
+   * Returns the current logical network, both in full (`network`) and as the outline that a lab's view holds
+   * (`logical`), and how far northd and the chassis lag behind it.
    * @param nodes the names of all nodes
    */
   read(nodes: readonly string[]): DerivedNetwork & { readonly logical: LogicalView } {
     const { nb, sb, facts } = this;
     const sources = { northbound: describeSource(nb), southbound: describeSource(sb) };
-    // The cache key: the tables of both databases with their revisions, and the facts that come from elsewhere.
-    const inputs = [
-      ...[nb, sb].flatMap(({ watch }) => [watch.tables, watch.tables.revision]),
+    // The tables of both databases with their revisions, whether the databases respond, and the state of each node.
+    const cacheKey = [
+      ...[nb, sb].flatMap(({ watch: tablesWatch }) => [tablesWatch.tables, tablesWatch.tables.revision]),
       JSON.stringify([sources, nodes.map((node) => [node, facts.runs(node), facts.bfdOf(node)])]),
     ];
-    const haveInputsChanged = inputs.some((input, index) => input !== this.#inputs[index]);
-    if (this.#cached === null || haveInputsChanged) {
+    const hasCacheKeyChanged = cacheKey.some((keyPart, index) => keyPart !== this.#cacheKey[index]);
+    if (this.#cached === null || hasCacheKeyChanged) {
       const southboundIndex = new SouthboundIndex(sb.watch.tables, facts);
-      this.#inputs = inputs;
+      this.#cacheKey = cacheKey;
       const network = readNetwork(nb.watch.tables, southboundIndex, sources);
       this.#cached = {
         outline: { ...buildLogicalOutline(nb.watch.tables, southboundIndex), ...summariseGateways(network) },
@@ -69,9 +70,9 @@ export class NetworkReader {
   }
 }
 
-const describeSource = ({ watch, socket }: Contents): NetworkSource => ({
-  answers: watch.observed().answers,
-  node: watch.node,
+const describeSource = ({ watch: tablesWatch, socket }: WatchedDatabase): NetworkSource => ({
+  answers: tablesWatch.observed().answers,
+  node: tablesWatch.node,
   socket,
 });
 
@@ -80,9 +81,9 @@ function summariseGateways({ routers }: LogicalNetwork): Pick<LogicalView, 'gate
   const gateways = routers
     .flatMap(({ ports }) => ports.filter((port) => port.gateways.length > 0))
     .map(({ name, activeOn, gateways: gatewayChassis }) => {
-      const node = activeOn?.runs === true ? activeOn.node : null;
-      const otherRunningChassis = gatewayChassis.filter((chassis) => chassis.runs && chassis.node !== node);
-      return { port: name, node, standby: otherRunningChassis.flatMap((chassis) => chassis.node ?? []) };
+      const activeNode = activeOn?.runs === true ? activeOn.node : null;
+      const otherRunningChassis = gatewayChassis.filter((chassis) => chassis.runs && chassis.node !== activeNode);
+      return { port: name, node: activeNode, standby: otherRunningChassis.flatMap((chassis) => chassis.node ?? []) };
     });
   return gateways.length === 0 ? {} : { gateways };
 }
