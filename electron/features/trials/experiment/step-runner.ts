@@ -48,7 +48,7 @@ export class ScheduleStepRunner {
 
   /** Executes one step. @throws LabError */
   async run(step: ScheduleStep): Promise<void> {
-    const { stage, trial, dependencies: dependencies } = this;
+    const { stage, trial, dependencies } = this;
     const title = describeScheduleStep(step, trial.lab.recipe.info.actions);
     const withResolvedNodes = async <S extends ScheduleStep>(unresolved: S, task: StepTaskContext): Promise<S> => {
       const nodes = await this.#roles.resolveStepNodes(unresolved, task);
