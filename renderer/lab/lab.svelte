@@ -221,12 +221,12 @@
     <Side
       {tasks}
       {actions}
-      made={labOrigin}
-      {breaks}
+      origin={labOrigin}
+      breakMenu={breaks}
       onOpenShell={services.openShell}
-      onTry={services.typeInto}
-      onFinish={(from) => void services.labTasks.finish(name, from)}
-      onDocument={showDocuments}
+      onRunCommand={services.typeInto}
+      onFinishDeploy={(from) => void services.labTasks.finish(name, from)}
+      onOpenDocument={showDocuments}
     />
   {/if}
 {/snippet}
@@ -257,26 +257,26 @@
     />
   {/if}
   <Highlight {walkthrough} />
-  <LabBar parts={services} {items} />
+  <LabBar {services} labMenuItems={items} />
   {#if actions.requestedAction !== null}
-    {#key actions.requestedAction}<ActionDialog asked={actions.requestedAction} tasks={actions} />{/key}
+    {#key actions.requestedAction}<ActionDialog requested={actions.requestedAction} tasks={actions} />{/key}
   {/if}
-  {#if services.captures.dialogPreset !== null}<CaptureDialog asked={services.captures.dialogPreset} />{/if}
+  {#if services.captures.dialogPreset !== null}<CaptureDialog preset={services.captures.dialogPreset} />{/if}
   <NodeDrop onDrop={services.openUpload} />
   {#if services.upload !== null}
     {#key services.upload}<UploadDialog upload={services.upload} onClose={() => (services.upload = null)} />{/key}
   {/if}
   {#if services.links.dialog !== null && lab.liveView !== null}
-    <PartitionDialog view={lab.liveView} asked={services.links.dialog} />
+    <PartitionDialog view={lab.liveView} initialPartition={services.links.dialog} />
   {/if}
   {#if tests.dialogPreset !== null && lab.liveView !== null}<TestSheet
       view={lab.liveView}
-      asked={tests.dialogPreset}
+      preset={tests.dialogPreset}
       {tests}
       {drills}
     />{/if}
   <PointMenu
-    at={contextMenu?.at ?? null}
+    position={contextMenu?.at ?? null}
     name={contextMenu?.name ?? ''}
     items={contextMenu?.items ?? []}
     head={contextMenu?.head}

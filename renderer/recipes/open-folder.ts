@@ -7,34 +7,36 @@ import { words } from '../lib/words.ts';
 /** Whether a file is a recipe folder's `recipe.yaml` (or `recipe.yml`). */
 export const isRecipeFile = ({ name }: File): boolean => /^recipe\.ya?ml$/.test(name);
 
+/** Returns a file's absolute path in the desktop app. Returns '' in a browser, which does not reveal paths. */
+const getAbsolutePath = (shell: Shell, file: File): string => shell.desktop?.pathOf(file) ?? '';
+
 /** Lets the user choose a recipe folder, and opens the review dialog that adds it. */
 export async function chooseRecipeFolder(shell: Shell): Promise<void> {
-  const picked = await pickFiles('folder');
-  const [first] = picked;
-  if (first?.file == null) return;
-  const absolutePath = shell.desktop?.pathOf(first.file) ?? '';
-  // Only the desktop app knows a file's absolute path. In a browser it is empty, and the files' contents are sent
-  // instead. The folder's path is the absolute path without the part below the folder, e.g. `/home/me/etcd/recipe.yaml`
-  // without `/recipe.yaml`.
-  const suffixLength = first.path.length - first.path.indexOf('/');
-  openReview(shell, absolutePath === '' ? await readContents(picked) : { path: absolutePath.slice(0, -suffixLength) });
+  const entries = await pickFiles('folder');
+  const [firstEntry] = entries;
+  if (firstEntry?.file == null) return;
+  const absolutePath = getAbsolutePath(shell, firstEntry.file);
+  const isPathKnown = absolutePath !== '';
+  // The entry's path starts with the folder's name, e.g. `etcd/recipe.yaml`. Removing the rest (`/recipe.yaml`) from
+  // the absolute path leaves the path of the folder.
+  const suffixLength = firstEntry.path.length - firstEntry.path.indexOf('/');
+  openReview(shell, isPathKnown ? { path: absolutePath.slice(0, -suffixLength) } : await readContents(entries));
 }
 
 /**
  * Opens the review dialog for a recipe folder that was dropped on the page.
- * @param listDropped lists the dropped files. It is called synchronously, unless the desktop app knows the folder's
- *   path
+ * @param listDroppedEntries only called if the folder's path is unknown, and then before the first `await`
  */
 export async function openDroppedRecipe(
   shell: Shell,
   folder: File | undefined,
-  listDropped: () => Promise<readonly PickedEntry[]>,
+  listDroppedEntries: () => Promise<readonly PickedEntry[]>,
 ): Promise<void> {
-  const path = folder === undefined ? '' : (shell.desktop?.pathOf(folder) ?? '');
+  const path = folder === undefined ? '' : getAbsolutePath(shell, folder);
   if (path !== '') return openReview(shell, { path });
   // The first entry is the dropped folder itself. Only the entries inside it belong to the recipe.
-  const picked = await listDropped();
-  openReview(shell, await readContents(picked.filter((entry) => entry.path.startsWith(`${picked[0]?.path}/`))));
+  const entries = await listDroppedEntries();
+  openReview(shell, await readContents(entries.filter((entry) => entry.path.startsWith(`${entries[0]?.path}/`))));
 }
 
 /**
@@ -42,7 +44,7 @@ export async function openDroppedRecipe(
  * @throws Error in a browser, which does not reveal the file's path
  */
 export function openRecipeFile(shell: Shell, file: File): void {
-  const path = shell.desktop?.pathOf(file) ?? '';
+  const path = getAbsolutePath(shell, file);
   if (path === '') throw new Error(words.recipe.wholeFolder);
   openReview(shell, { path });
 }
@@ -51,9 +53,9 @@ const openReview = (shell: Shell, source: RecipeSource): void =>
   void shell.recipeDialogs.review({ source, purpose: 'add' });
 
 /** Reads the folder's files for upload to the backend, because a browser does not reveal paths. */
-async function readContents(picked: readonly PickedEntry[]): Promise<RecipeSource> {
+async function readContents(entries: readonly PickedEntry[]): Promise<RecipeSource> {
   // Each path starts with the name of the chosen folder, which is removed. Entries for folders have no `file`.
-  const recipeFiles = picked.flatMap(({ path, file }) => {
+  const recipeFiles = entries.flatMap(({ path, file }) => {
     const namesBelowFolder = path.split('/').slice(1);
     if (file === null || namesBelowFolder.some(isIgnoredRecipeFile)) return [];
     return { path: path.slice(path.indexOf('/') + 1), file };
@@ -61,9 +63,9 @@ async function readContents(picked: readonly PickedEntry[]): Promise<RecipeSourc
   if (recipeFiles.length > folderLimits.files) throw new Error(words.files.tooMany(folderLimits.files));
   if (sumPickedBytes(recipeFiles) > folderLimits.uploadBytes)
     throw new Error(words.recipe.tooLarge(folderLimits.uploadBytes / 1024));
-  const read = async ({ path, file }: (typeof recipeFiles)[number]) => ({
+  const encodeFile = async ({ path, file }: (typeof recipeFiles)[number]) => ({
     path,
     base64: toBase64(new Uint8Array(await file.arrayBuffer())),
   });
-  return { files: await Promise.all(recipeFiles.map(read)) };
+  return { files: await Promise.all(recipeFiles.map(encodeFile)) };
 }

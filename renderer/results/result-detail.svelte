@@ -85,10 +85,10 @@
     {@const texts = listDistinguishingTraits(runsOfSameTest).map((traits) => traits.join(', ') || words.noValue)}
     <Part title={words.before.title}>
       <RunsTable
-        name={words.before.title}
+        accessibleName={words.before.title}
         results={runsOfSameTest}
-        column={[words.before.differs, texts]}
-        own={result.id}
+        detailColumn={[words.before.differs, texts]}
+        openResultId={result.id}
         {lab}
       />
     </Part>
@@ -104,12 +104,12 @@
 <Sheet
   {row}
   title={activeComparison?.title}
-  lead={activeComparison?.lead ?? describeResult(result).lead ?? describeReportLead(result, report)}
+  summary={activeComparison?.lead ?? describeResult(result).lead ?? describeReportLead(result, report)}
   figures={activeComparison === null ? describeResult(result).figures : []}
 >
   {#snippet actions()}
     <Menu
-      name={words.save.menu}
+      label={words.save.menu}
       kind="plain"
       items={report === null ? [] : buildSaveMenuItems(shell, result, report, drills)}
     >
@@ -125,7 +125,7 @@
     {/if}
   {/snippet}
   {#if loaded.error !== null}<Failure error={loaded.error} />{/if}
-  {#if activeComparison !== null}<Compare {result} peers={sameKindResults} {all} {lab} />
+  {#if activeComparison !== null}<Compare {result} {sameKindResults} listRows={all} {lab} />
   {:else if report?.drill?.at != null}<DrillReport drill={report.drill} earlierResults={before} {steps} />
   {:else if report?.proof !== undefined}<ProofReport proof={report.proof} earlierResults={before} {steps} />
   {:else if report?.experiment !== undefined}<ExperimentReport
@@ -138,7 +138,7 @@
       causes={result.figures.causes}
       typed={report.typed ?? []}
     />
-  {:else if result.kind === 'writing'}<WritingReport counts={result.figures} results={stores.results ?? []} {lab} />
+  {:else if result.kind === 'writing'}<WritingReport session={result.figures} results={stores.results ?? []} {lab} />
   {:else if report?.traffic !== undefined}<Part title={words.capture.traffic}>
       <TrafficTable conversations={report.traffic} isOnPage />
     </Part>

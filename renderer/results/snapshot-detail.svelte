@@ -52,7 +52,7 @@
   }
 </script>
 
-<Sheet {row} {lead} figures={complete ? figures : []}>
+<Sheet {row} summary={lead} figures={complete ? figures : []}>
   {#snippet actions()}
     <Button onclick={() => void remove()}>{words.remove}</Button>
     {#if complete}

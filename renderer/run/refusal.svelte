@@ -14,10 +14,13 @@
   const shell = getShell();
 </script>
 
-<!-- Neither Retry nor Undo is offered: the same attempt would be refused again, and there is nothing to undo. -->
+<!--
+  Neither Retry nor Undo is offered: the same attempt would be refused again, and there is nothing to undo. The only
+  button calls `run.keep`, which ends the run and leaves the lab as it is.
+-->
 <div class="refusal" role="alert">
   <p><b><RichText text={error.message} /></b></p>
-  {#if error.fix}<p><RichText advice text={error.fix} /></p>{/if}
+  {#if error.fix}<p><RichText isAdvice text={error.fix} /></p>{/if}
   <Button small kind="primary" onclick={() => void shell.attempt(shell.client.call('run.keep', { runId }))}>
     {words.run.closeRefusal}
   </Button>

@@ -13,17 +13,19 @@
   }
   let { question }: Props = $props();
   const walkthrough = getWalkthrough();
-  const text = words.walkthrough;
-  const answers = $derived(walkthrough.view?.answers[question.id] ?? []);
+  const walkthroughWords = words.walkthrough;
+  const chosenIndices = $derived(walkthrough.view?.answers[question.id] ?? []);
 </script>
 
 <ul>
   {#each question.choices as choice, index (index)}
-    {@const isChosen = answers.includes(index)}
+    {@const isChosen = chosenIndices.includes(index)}
+    {@const { right: isCorrect, why: explanation } = choice}
+    {@const feedback = isCorrect ? walkthroughWords.right : walkthroughWords.wrong}
     <li class:chosen={isChosen}>
       <button aria-pressed={isChosen} onclick={() => walkthrough.answer(question.id, index)}>
         {#if isChosen}
-          <Mark kind={choice.right ? 'ok' : 'stopped'} name={choice.right ? text.right : text.wrong} />
+          <Mark kind={isCorrect ? 'ok' : 'stopped'} name={feedback} />
         {:else}
           <i aria-hidden="true"></i>
         {/if}
@@ -31,8 +33,8 @@
       </button>
       {#if isChosen}
         <p class="why">
-          <b>{choice.right ? text.right : text.wrong}.</b>
-          {#if choice.why !== null}<Inline content={choice.why} />{/if}
+          <b>{feedback}.</b>
+          {#if explanation !== null}<Inline content={explanation} />{/if}
         </p>
       {/if}
     </li>

@@ -3,21 +3,21 @@ import type { WireError } from '../errors.ts';
 import type { Millis } from './observed.ts';
 import { requestInput } from './request.ts';
 
-const list = <S extends v.GenericSchema>(item: S) => v.pipe(v.array(item), v.readonly());
+const readonlyArray = <S extends v.GenericSchema>(item: S) => v.pipe(v.array(item), v.readonly());
 
 /**
- * The difficulty levels of challenges. `easy`: one trouble, which a restart may repair. `medium`: one that survives a
- * restart of all nodes. `hard`: such a trouble, plus an outage.
+ * The difficulty levels of challenges. `easy`: one trouble, which a restart may repair. `medium`: one trouble that
+ * survives a restart of all nodes. `hard`: a medium trouble, plus an outage.
  */
 export const challengeLevels = ['easy', 'medium', 'hard'] as const;
 export type ChallengeLevel = (typeof challengeLevels)[number];
 
-/** The same seed gives the same challenge of a recipe and level. */
+/** The range of seeds. For a given recipe and level, the same seed gives the same challenge. */
 export const seedLimits = { unit: '', min: 0, max: 999_999 } as const;
 
 export const challengeInput = v.strictObject({
   ...v.pick(requestInput, ['recipe', 'recipeVersion', 'name', 'on']).entries,
-  /** Default: the lowest one that the recipe has. */
+  /** Default: the easiest level that the recipe has. */
   level: v.optional(v.picklist(challengeLevels)),
   /** Default: the seed of a challenge that is not solved yet. */
   seed: v.optional(v.pipe(v.number(), v.integer(), v.minValue(seedLimits.min), v.maxValue(seedLimits.max))),
@@ -42,7 +42,7 @@ export interface ChallengeHintView {
   readonly lines: readonly string[];
 }
 
-/** A trouble that was staged in the lab, as it is revealed at the end. */
+/** A trouble that was staged in the lab. It is revealed when the challenge ends. */
 export const challengeCause = v.object({
   /** The trouble's name. */
   name: v.string(),
@@ -50,18 +50,21 @@ export const challengeCause = v.object({
   /** The warning that Quorate has hidden. */
   warning: v.string(),
   /** The shortest repair, as commands of Quorate. */
-  repair: list(v.string()),
+  repair: readonlyArray(v.string()),
 });
 export type ChallengeCause = v.InferOutput<typeof challengeCause>;
 
 /**
- * A command that the learner has typed, with masked secrets. Without a node, `text` is the title of a change made
- * through Quorate.
+ * A command that the learner has typed, with masked secrets. If `node` is null, `text` is instead the title of a change
+ * made through Quorate.
  */
 export const typedCommand = v.object({ at: v.number(), node: v.nullable(v.string()), text: v.string() });
 export type TypedCommand = v.InferOutput<typeof typedCommand>;
 
-/** One of the three conditions that solve a challenge. */
+/**
+ * One of the three conditions that solve a challenge: a client works, the headline's margin is back, and the data is
+ * intact.
+ */
 export const challengeGoal = v.object({
   id: v.picklist(['client', 'margin', 'data']),
   text: v.string(),
@@ -76,24 +79,27 @@ export type ChallengeGoalView = v.InferOutput<typeof challengeGoal>;
 export const hasErased = (goals: readonly ChallengeGoalView[]): boolean =>
   goals.some(({ id, isMet }) => id === 'data' && isMet === false);
 
-/**
- * The stored record of a challenge that has ended. The outcome `left` means that its lab was destroyed, or it was
- * started again.
- */
+/** The stored record of a challenge that has ended. */
 export const storedChallenge = v.object({
   lab: v.string(),
+  /** When the challenge began. */
   at: v.number(),
+  /** When it ended. */
   until: v.number(),
   recipe: v.string(),
   level: v.picklist(challengeLevels),
   seed: v.number(),
+  /** `left`: the learner destroyed the lab, or started the challenge again. */
   outcome: v.picklist(['solved', 'given-up', 'left']),
+  /** The complaint with which the challenge began. */
   report: v.string(),
+  /** The number of hints that the learner requested. */
   hints: v.number(),
+  /** The number of times that the goals were checked. */
   checks: v.number(),
   hasErased: v.boolean(),
-  /** Empty if the challenge was left, so that it can be tried again. */
-  causes: list(challengeCause),
+  /** Empty if the outcome is `left`, so that the challenge can be tried again. */
+  causes: readonlyArray(challengeCause),
 });
 export type StoredChallenge = v.InferOutput<typeof storedChallenge>;
 
@@ -108,7 +114,7 @@ export interface ChallengeView {
   readonly error: Pick<WireError, 'message'> | null;
   /** When the challenge was handed to the learner. */
   readonly at: Millis;
-  /** What a user would report. Empty until it runs. */
+  /** The complaint that a user of the broken lab would make. Empty until the challenge runs. */
   readonly report: string;
   readonly goals: readonly ChallengeGoalView[];
   readonly checkedAt: Millis | null;

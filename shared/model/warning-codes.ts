@@ -1,6 +1,6 @@
 /**
- * What warnings mean, by their code: `area/reason`. Scripts and the conditions of walkthroughs contain the codes, so a
- * released one must not change. Each product lists its own in `RecipeInfo.warnings`.
+ * The meaning of each warning, by its code, which has the form `area/reason`. A released code must not change, because
+ * users' scripts and walkthroughs refer to it. Each product lists further codes in `RecipeInfo.warnings`.
  */
 export type WarningCodes = Readonly<Record<WarningCode, string>>;
 

@@ -3,8 +3,8 @@ import type { CancelSignal, BackendClient } from './client.ts';
 import type { CallInput } from './rpc.ts';
 
 /**
- * Resolves the node arguments of one command (names, or roles such as `leader`) through the backend, in their order. If
- * all are names such as `node-2`, no call is made, and they are not checked.
+ * Resolves the node arguments of one command (names, or roles such as `leader`) to node names, in the same order. If
+ * all are names such as `node-2`, they are returned unchecked, without a call to the backend.
  * @param report gets a sentence for each role, e.g. `"leader" is node-1.`
  * @throws LabError of `node.resolve`
  */
@@ -14,8 +14,9 @@ export async function resolveNodesViaBackend(
   report: (sentence: string) => void,
   signal?: CancelSignal,
 ): Promise<readonly string[]> {
-  if (input.words.every(isNumberedNodeName)) return input.words;
+  const { words: nodeArguments } = input;
+  if (nodeArguments.every(isNumberedNodeName)) return nodeArguments;
   const resolved = await client.call('node.resolve', input, signal);
-  for (const { says } of resolved) if (says !== null) report(says);
+  for (const { says: sentence } of resolved) if (sentence !== null) report(sentence);
   return resolved.map(({ node }) => node);
 }

@@ -12,11 +12,10 @@ import type { LabInspection } from '../labs/inspection.ts';
 /** A lab in `quorate list`: its summary, plus the headline (`verdict`), which requires querying its nodes. */
 export type ListedLab = LabSummary & { readonly verdict: VerdictSummary };
 
-/**
- * The keys that `--json` prints for a version of a recipe folder. Each table in this file maps a public key to its
- * type: `[…]` is a list, `flag` is a key that is either true or absent, and `fromModelKey` reads the value from a key
- * with another name in the internal model.
- */
+// Each table below maps a key of the public JSON to its type. `[T]` is a list of `T`. A `flag` is either true or
+// absent. `fromModelKey` takes the value from a key that has another name in the internal model.
+
+/** The keys that `--json` prints for a version of a recipe folder. */
 export const recipeVersionKeys: JsonKeys<RecipeVersion, Json.RecipeVersion> = {
   hash: 'text',
   origin: 'text',

@@ -23,21 +23,19 @@ import type {
   ProductWatch,
 } from './observed-lab.ts';
 
-/** How long a new view is delayed after a response that changes nothing, so that many such responses share one view. */
-const confirmDelayMs = 1500;
+/** The delay of the new view after a response that changes nothing. Many such responses then share one view. */
+const unchangedViewDelayMs = 1500;
 
 /**
- * Builds a recipe's `observe` function from its watch, which is the product-specific part of an observer. The result
- * opens and closes the watch's sources as nodes start and stop, and adds disk faults and peer probes to the watch's
- * observations.
- * @param open creates the watch
- * @param probesPeers also probe the connections between followers; for products that elect a leader, on nodes that can
+ * Builds a recipe's `observe` function around a watch, which is the product-specific part of an observer. The observer
+ * opens and closes the watch's sources as nodes start and stop, and adds disk faults to the watch's observations.
+ * @param probesPeers also test the connections between followers; for products that elect a leader, on nodes that can
  *   have firewalls
  */
-export function observeWith(open: OpenWatch, { probesPeers = false } = {}): (context: ObserveContext) => Observer {
+export function observeWith(openWatch: OpenWatch, { probesPeers = false } = {}): (context: ObserveContext) => Observer {
   return (context) => {
     const sockets = new LabSockets(context.engine);
-    const lifeCycle = new LifeCycle(context, sockets, open);
+    const lifeCycle = new LifeCycle(context, sockets, openWatch);
     const decorators = [
       ...(context.request.settings[diskFaultsKey] === true ? [watchDisks(lifeCycle)] : []),
       ...(probesPeers ? [probePeers(lifeCycle)] : []),
@@ -60,10 +58,8 @@ export function observeWith(open: OpenWatch, { probesPeers = false } = {}): (con
 }
 
 /**
- * Runs one watch and its parts, which are helpers such as sources and probes. The watch registers parts through `add`,
- * `openSources` and `nestWatch`. This class then passes each new list of nodes to the parts (`follow`), reports their
- * changes (`reportChange`), and closes them. It is `settled` when all parts have their first results, and `waiting`
- * while any part may soon raise a warning.
+ * Runs one watch and the parts that it registers, such as sources and probes. Passes each new list of nodes to the
+ * parts, reports their changes, and closes them.
  */
 class LifeCycle implements ObservedLab {
   readonly request: LabRequest;
@@ -75,20 +71,20 @@ class LifeCycle implements ObservedLab {
   readonly #watch: ProductWatch;
   /** Suppresses change reports before the first list of nodes, and while the parts process a new list. */
   #isMuted = true;
-  #closed = false;
+  #isClosed = false;
   #settledAt: Millis | null = null;
   #cancelDelayedView: (() => void) | null = null;
 
   constructor(
     private readonly context: ObserveContext,
-    private readonly shared: LabSockets,
-    open: OpenWatch,
+    private readonly labSockets: LabSockets,
+    openWatch: OpenWatch,
   ) {
     this.request = context.request;
     this.engine = context.engine;
     this.now = context.now;
     this.#debouncer = this.add(new ProblemDebouncer(this.reportChange));
-    this.#watch = this.add(open(this));
+    this.#watch = this.add(openWatch(this));
   }
 
   get links(): KnownLinks {
@@ -98,13 +94,13 @@ class LifeCycle implements ObservedLab {
   /** Returns the milliseconds since all parts had their first results, and 0 until then. */
   readonly settledFor = (): number => (this.#settledAt === null ? 0 : this.now() - this.#settledAt);
 
-  readonly sockets = (id: string): NodeSockets => this.shared.getForNode(id);
+  readonly sockets = (id: string): NodeSockets => this.labSockets.getForNode(id);
 
   /** Lets each part react to a change, and then requests a new view at once, in place of any delayed view. */
   readonly reportChange = (): void => {
     this.#cancelDelayedView?.();
     this.#cancelDelayedView = null;
-    if (this.#isMuted || this.#closed) return;
+    if (this.#isMuted || this.#isClosed) return;
     for (const part of this.#parts) part.react?.();
     if (this.#settledAt === null && this.settled) this.#settledAt = this.now();
     this.context.onChange();
@@ -112,7 +108,7 @@ class LifeCycle implements ObservedLab {
 
   /** Reports a response that changed nothing. The new view is delayed, unless a real change comes first. */
   readonly reportUnchanged = (): void => {
-    if (!this.#closed) this.#cancelDelayedView ??= nodeTimers.after(confirmDelayMs, this.reportChange);
+    if (!this.#isClosed) this.#cancelDelayedView ??= nodeTimers.after(unchangedViewDelayMs, this.reportChange);
   };
 
   add<P extends ObserverPart>(part: P): P {
@@ -121,23 +117,27 @@ class LifeCycle implements ObservedLab {
   }
 
   /**
-   * Maintains one source on each node that `includes` accepts. A source is frozen (stops polling) while its node is
+   * Maintains one source on each node that passes the filter. A source is frozen (stops polling) while its node is
    * paused.
    */
-  openSources<S extends ObserverSource>(open: OpenSource<S>, includes: NodeFilter = () => true): NodeSources<S> {
+  openSources<S extends ObserverSource>(
+    openSource: OpenSource<S>,
+    nodeFilter: NodeFilter = () => true,
+  ): NodeSources<S> {
     const { now, reportChange: onChange } = this;
     const sources = new NodeSources((node) =>
-      open({ node: node.name, sockets: this.sockets(node.id), now, onChange }, node),
+      openSource({ node: node.name, sockets: this.sockets(node.id), now, onChange }, node),
     );
     this.add({
       follow: () => {
-        const nodes = toWatchedNodes(this.nodes.all.filter(includes));
+        const nodes = toWatchedNodes(this.nodes.all.filter(nodeFilter));
         sources.set(nodes);
         // While the engine does not respond, the state of its nodes is unknown, so their sources stay as they are.
         for (const { name, state } of nodes) if (state !== 'unreachable') sources.get(name)?.freeze(state === 'paused');
       },
       get settled() {
-        return sources.nodes.every(({ name, state }) => state !== 'running' || sources.get(name)?.settled !== false);
+        const runningNodes = sources.nodes.filter(({ state }) => state === 'running');
+        return runningNodes.every(({ name }) => sources.get(name)?.settled !== false);
       },
       close: () => sources.close(),
     });
@@ -145,19 +145,19 @@ class LifeCycle implements ObservedLab {
   }
 
   /** Runs another watch on some of the nodes, and returns a function that gets its observations. */
-  nestWatch(open: OpenWatch, includes: NodeFilter = () => true): () => Observations {
-    const inner = new LifeCycle({ ...this.context, onChange: this.reportChange }, this.shared, open);
+  nestWatch(openWatch: OpenWatch, nodeFilter: NodeFilter = () => true): () => Observations {
+    const nested = new LifeCycle({ ...this.context, onChange: this.reportChange }, this.labSockets, openWatch);
     this.add({
-      follow: () => inner.follow(this.nodes.all.filter(includes)),
+      follow: () => nested.follow(this.nodes.all.filter(nodeFilter)),
       get settled() {
-        return inner.settled;
+        return nested.settled;
       },
       get waiting() {
-        return inner.waiting;
+        return nested.waiting;
       },
-      close: () => inner.close(),
+      close: () => nested.close(),
     });
-    return () => inner.current();
+    return () => nested.current();
   }
 
   follow(nodes: readonly FoundNode[]): void {
@@ -183,7 +183,7 @@ class LifeCycle implements ObservedLab {
   }
 
   close(): void {
-    this.#closed = true;
+    this.#isClosed = true;
     this.#cancelDelayedView?.();
     for (const part of this.#parts) part.close?.();
   }

@@ -30,7 +30,7 @@ export interface PeerCheck {
   readonly isCheap: boolean;
   /**
    * Tests a route.
-   * @param sockets those of the node `route.from`
+   * @param sockets the sockets of the node `route.from`
    * @returns the error if the route is blocked; null if it is open, or the test was inconclusive
    */
   findBlockage(route: PeerRoute, sockets: NodeSockets): Promise<string | null>;
@@ -43,11 +43,11 @@ const handshakeCheck: PeerCheck = {
   code: 'replica/half-connected',
   isCheap: true,
   findBlockage: async ({ address }, sockets) => {
-    const seconds = Math.ceil(handshakeTimeoutSeconds * sockets.timeoutFactor);
+    const timeoutSeconds = Math.ceil(handshakeTimeoutSeconds * sockets.timeoutFactor);
     // The request has a longer timeout than the handshake, so that the node has time to report a failure.
-    const requestTimeoutMs = (seconds + 3) * 1000;
+    const requestTimeoutMs = (timeoutSeconds + 3) * 1000;
     // The `knock:` request makes the node try a handshake. The output is the error, and is empty on success.
-    const output = await readNodeFile(sockets, `knock:${address} ${seconds}`, requestTimeoutMs).catch(
+    const output = await readNodeFile(sockets, `knock:${address} ${timeoutSeconds}`, requestTimeoutMs).catch(
       ignoreUnresponsive,
     );
     return output === null || output.length === 0 ? null : `${address}: ${output.toString()}`;
@@ -57,9 +57,9 @@ const handshakeCheck: PeerCheck = {
 type DatabaseObservations = Pick<Observations, 'databases' | 'warnings'>;
 
 /**
- * Starts testing the connections between followers. Followers only talk to their leader, so their status shows a
- * firewall between two of them late or never, although it can keep them from electing the next leader.
- * @returns a function to call in every `current()`, which adds the results to the observations
+ * Starts testing the connections between followers. A firewall between two followers can break the next election. Their
+ * status shows it late or never, because followers only talk to their leader.
+ * @returns a function that adds the results to the observations. Call it for each new set of observations
  */
 export function probePeers(
   lab: ObservedLab,
@@ -69,10 +69,13 @@ export function probePeers(
   return (observations) => probe.annotate(observations);
 }
 
-/** Keeps one `ClientPath` (a periodic connection check) for each route, and reports the blocked routes. */
+/**
+ * Runs one checker for each route, and reports the blocked routes. A checker is a `ClientPath`, which repeats a
+ * connection attempt.
+ */
 class PeerProbe implements ObserverPart {
-  #paths: ReadonlyMap<string, ClientPath> = new Map();
-  #closed = false;
+  #checkers: ReadonlyMap<string, ClientPath> = new Map();
+  #isClosed = false;
 
   constructor(
     private readonly lab: ObservedLab,
@@ -80,12 +83,12 @@ class PeerProbe implements ObserverPart {
   ) {}
 
   get waiting(): boolean {
-    return [...this.#paths.values()].some(({ isPending }) => isPending);
+    return [...this.#checkers.values()].some(({ isPending }) => isPending);
   }
 
   close(): void {
-    this.#closed = true;
-    this.#updatePaths([]);
+    this.#isClosed = true;
+    this.#updateCheckers([]);
   }
 
   /**
@@ -93,9 +96,8 @@ class PeerProbe implements ObserverPart {
    * observations.
    */
   annotate<S extends DatabaseObservations>(observations: S): S {
-    const blockedRoutes = this.#updatePaths(
-      this.#closed ? [] : observations.databases.flatMap((one) => this.#listRoutes(one)),
-    );
+    const routes = this.#isClosed ? [] : observations.databases.flatMap((database) => this.#listRoutes(database));
+    const blockedRoutes = this.#updateCheckers(routes);
     if (blockedRoutes.length === 0) return observations;
     // Two followers count as disconnected even if only one direction is blocked. That is enough to break an election,
     // because a server may send its vote over the dead connection rather than the good one.
@@ -107,14 +109,15 @@ class PeerProbe implements ObserverPart {
       withDisconnectedFollowers(database, (a, b) => areDisconnected(database, a.node, b.node)),
     );
     const newWarnings = blockedRoutes.map((route) => buildWarning(this.check.code, route));
-    const isReplaced = (old: Warning) =>
+    const isReplaced = (oldWarning: Warning) =>
       newWarnings.some(
-        ({ code, node, database }) => code === old.code && node === old.node && database === old.database,
+        ({ code, node, database }) =>
+          code === oldWarning.code && node === oldWarning.node && database === oldWarning.database,
       );
     return {
       ...observations,
       databases,
-      warnings: [...observations.warnings.filter((old) => !isReplaced(old)), ...newWarnings],
+      warnings: [...observations.warnings.filter((oldWarning) => !isReplaced(oldWarning)), ...newWarnings],
     };
   }
 
@@ -124,11 +127,11 @@ class PeerProbe implements ObserverPart {
    */
   #listRoutes(database: DatabaseView): readonly PeerRoute[] {
     const { nodes, links } = this.lab;
-    const { state, leader, voting } = getTally(database);
+    const { state, leader, voting: voters } = getTally(database);
     if (!hasVotes(database) || state !== 'quorum' || leader === null) return [];
     const followers = database.replicas
       .filter(
-        ({ node, cut, impaired }) => node !== leader && voting.includes(node) && cut !== true && impaired === undefined,
+        ({ node, cut, impaired }) => node !== leader && voters.includes(node) && cut !== true && impaired === undefined,
       )
       .filter(({ node }) => this.check.includes?.(node) !== false);
     return followers.flatMap((replica) => {
@@ -138,24 +141,24 @@ class PeerProbe implements ObserverPart {
       if (port === undefined || host === null) return [];
       return followers.flatMap(({ node: from }) => {
         const { loss, roundTripMs } = links.getQuality(from, to, { port });
-        const hasLinkFault = loss + roundTripMs > 0;
+        const hasLinkFault = loss > 0 || roundTripMs > 0;
         return from === to || hasLinkFault ? [] : { database, from, to, address: `${host}:${port}` };
       });
     });
   }
 
   /** Tests exactly these routes from now on. @returns those that are blocked */
-  #updatePaths(routes: readonly PeerRoute[]): readonly (PeerRoute & { readonly why: string })[] {
-    const currentPaths = new Map<string, ClientPath>();
+  #updateCheckers(routes: readonly PeerRoute[]): readonly (PeerRoute & { readonly why: string })[] {
+    const currentCheckers = new Map<string, ClientPath>();
     const blockedRoutes = routes.flatMap((route) => {
       const key = `${route.database.id} ${route.from} ${route.address}`;
-      const path = this.#paths.get(key) ?? this.#open(route);
-      currentPaths.set(key, path);
-      const why = path.result?.error?.message;
+      const checker = this.#checkers.get(key) ?? this.#startChecker(route);
+      currentCheckers.set(key, checker);
+      const why = checker.result?.error?.message;
       return why === undefined ? [] : { ...route, why };
     });
-    for (const [key, path] of this.#paths) if (!currentPaths.has(key)) path.close();
-    this.#paths = currentPaths;
+    for (const [key, checker] of this.#checkers) if (!currentCheckers.has(key)) checker.close();
+    this.#checkers = currentCheckers;
     return blockedRoutes;
   }
 
@@ -163,11 +166,12 @@ class PeerProbe implements ObserverPart {
    * Starts the periodic check of a route. A blockage is thrown as an error, which `ClientPath` counts as a failed
    * attempt.
    */
-  #open(route: PeerRoute): ClientPath {
+  #startChecker(route: PeerRoute): ClientPath {
     const { lab, check } = this;
     const attempt = async (from: string) => {
-      const why = await check.findBlockage(route, lab.sockets(lab.nodes.findByName(from)?.id ?? ''));
-      if (why !== null) throw new LabError('source/silent', why);
+      const nodeId = lab.nodes.findByName(from)?.id ?? '';
+      const blockage = await check.findBlockage(route, lab.sockets(nodeId));
+      if (blockage !== null) throw new LabError('source/silent', blockage);
     };
     const frequency = check.isCheap ? 'often' : 'rarely';
     return new ClientPath({
@@ -195,7 +199,8 @@ const buildWarning = (
 });
 
 /**
- * Ignores the error of a node that does not respond. That says nothing about the route, and its own sources report it.
+ * Ignores the error of an unresponsive node. The error says nothing about the route, and the node's own sources report
+ * it.
  */
 function ignoreUnresponsive(error: unknown): null {
   if (error instanceof LabError) return null;

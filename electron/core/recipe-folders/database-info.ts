@@ -7,8 +7,10 @@ import type { FileDatabase, RecipeFile } from './format/recipe-file.ts';
  */
 export function toDatabaseInfo(database: FileDatabase, file: Pick<RecipeFile, 'databases' | 'founders'>): DatabaseInfo {
   const { id, title, short, label, kind, words, ports } = database;
-  // The title of the failover manager, if any, that needs this database in order to promote a replica.
-  const manager = file.databases.find(({ promotedBy }) => promotedBy?.needs === id)?.promotedBy?.title;
+  // A failover manager may depend on the quorum of this database in order to promote a replica of another one.
+  const failoverManagers = file.databases.map(({ promotedBy }) => promotedBy);
+  const dependentManager = failoverManagers.find((manager) => manager?.needs === id);
+  const managerTitle = dependentManager?.title;
   return {
     id,
     title,
@@ -21,7 +23,7 @@ export function toDatabaseInfo(database: FileDatabase, file: Pick<RecipeFile, 'd
       ...(database.leaderless ? { leaderless: true } : {}),
       ...(database.forwardsWrites ? { forwardsWrites: true } : {}),
       ...(kind === 'majority' && file.founders === 'all' ? { startsWithAllVoters: true } : {}),
-      ...(manager === undefined ? {} : { manager }),
+      ...(managerTitle === undefined ? {} : { manager: managerTitle }),
     },
     ...(ports === null
       ? {}

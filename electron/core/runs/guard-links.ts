@@ -15,66 +15,67 @@ import { findReplicaComparer, guardDirectChange, type GuardDeps } from './guard-
  */
 const partitionThreshold = { lossPercent: 20, roundTripMs: 500 } as const;
 
+const isTimed = ({ until: expiresAt }: LabLink): boolean => expiresAt !== undefined;
+
 /**
  * Checks a change of link faults for data loss before it is applied. Removing a fault can reconnect a stale replica,
- * which a failover manager may then promote. A timed fault is removed at its expiry (`until`), so that removal is
- * checked now too.
- * @returns whether there is a timed fault whose expiry must be checked again when it is due (see
- *   `guard-timed-links.ts`)
+ * which a failover manager may then promote. A timed fault is removed when it expires, so that removal is checked now
+ * too.
+ * @returns whether there is a timed fault that must be checked again when it expires (see `guard-timed-links.ts`)
  * @throws LabError 'input/invalid' if a failover manager would regain a node and promote it with its old data
  */
 export async function guardLinks(deps: GuardDeps, lab: string, edit: LinkEdit, howToForce: string): Promise<boolean> {
-  const found = await deps.labs.find(lab);
-  const before = listFoundLinks(found);
-  const after = edit(before);
-  const hasTimedFault = after.some(({ until }) => until !== undefined);
-  if (before.length === 0 && !hasTimedFault) return false;
-  const comparer = await findReplicaComparer(deps, lab, found);
+  const resources = await deps.labs.find(lab);
+  const faultsBefore = listFoundLinks(resources);
+  const faultsAfter = edit(faultsBefore);
+  const hasTimedFault = faultsAfter.some(isTimed);
+  if (faultsBefore.length === 0 && !hasTimedFault) return false;
+  const comparer = await findReplicaComparer(deps, lab, resources);
   // Only a recipe whose failover manager can promote a stale replica has `findTakeoverLoss`.
   if (comparer?.findTakeoverLoss === undefined) return false;
-  await guardDirectChange(deps, { lab, found, copies: comparer }, howToForce, (view) =>
-    listReunions(view, before, after),
+  await guardDirectChange(deps, { lab, found: resources, copies: comparer }, howToForce, (view) =>
+    listReunions(view, faultsBefore, faultsAfter),
   );
   return hasTimedFault;
 }
 
 /**
- * Lists the reunions: the nodes that a failover manager can reach again after a partition. Databases that elect their
- * own leader by vote are skipped. There are two kinds of reunion:
- * - Immediate: a node that is out of sync is reconnected when the faults in `after` replace those in `before`.
- * - Delayed: a timed fault in `after` partitions a node until the fault expires. The field `after` of such a reunion is
- *   a different thing: it lists the nodes that may be promoted meanwhile.
+ * Lists the reunions that a change of link faults causes. A reunion means that a failover manager can reach a node
+ * again after a partition. Databases that elect their own leader by vote are skipped. There are two kinds of reunion:
+ * - Immediate: the change itself reconnects a node that is out of sync.
+ * - Delayed: a timed fault partitions a node, which is reconnected when the fault expires.
  */
 export function listReunions(
   view: LabView,
-  before: readonly LabLink[],
-  after: readonly LabLink[],
+  faultsBefore: readonly LabLink[],
+  faultsAfter: readonly LabLink[],
 ): readonly GuardedChangeOfKind<'reunite'>[] {
-  const untimedFaults = after.filter(({ until }) => until === undefined);
-  const wasPartitioned = createPartitionTest(view, before);
-  const isPartitioned = createPartitionTest(view, after);
-  const staysPartitioned = createPartitionTest(view, untimedFaults);
-  const isUp = (node: string) => view.nodes.some((one) => one.name === node && one.state === 'running' && !one.cut);
+  const untimedFaults = faultsAfter.filter((fault) => !isTimed(fault));
+  const wasPartitioned = createPartitionTest(view, faultsBefore);
+  const isPartitioned = createPartitionTest(view, faultsAfter);
+  const isPartitionedAfterExpiry = createPartitionTest(view, untimedFaults);
+  const isRunningAndConnected = (node: string) =>
+    view.nodes.some((one) => one.name === node && one.state === 'running' && !one.cut);
   return view.databases.flatMap((database) => {
     if (hasVotes(database)) return [];
     const members = database.replicas.filter(({ kind }) => kind !== 'none').map(({ node }) => node);
-    const upMembers = members.filter(isUp);
+    const connectedMembers = members.filter(isRunningAndConnected);
     // Whether the node still reaches at least half of the members, itself included.
     const mayKeepQuorum = (node: string) => {
-      const reachableCount = upMembers.filter((peer) => !isPartitioned(node, peer)).length;
+      const reachableCount = connectedMembers.filter((peer) => !isPartitioned(node, peer)).length;
       return 2 * reachableCount >= members.length;
     };
     const inSyncNodes = listReplicatingBackups(database).map(({ node }) => node);
-    return upMembers.flatMap((node): readonly GuardedChangeOfKind<'reunite'>[] => {
-      const change = { does: 'reunite', database, node } as const;
+    return connectedMembers.flatMap((node): readonly GuardedChangeOfKind<'reunite'>[] => {
+      const reunion = { does: 'reunite', database, node } as const;
       const isReconnectedTo = (peer: string) => wasPartitioned(node, peer) && !isPartitioned(node, peer);
-      const rejoinsStale = !inSyncNodes.includes(node) && upMembers.some(isReconnectedTo);
+      const rejoinsStale = !inSyncNodes.includes(node) && connectedMembers.some(isReconnectedTo);
       // The nodes that a timed fault separates from `node`, and that may be promoted before the fault expires.
-      const candidates = upMembers.filter(
-        (peer) => isPartitioned(node, peer) && !staysPartitioned(node, peer) && mayKeepQuorum(peer),
+      const possibleSuccessors = connectedMembers.filter(
+        (peer) => isPartitioned(node, peer) && !isPartitionedAfterExpiry(node, peer) && mayKeepQuorum(peer),
       );
-      const immediateReunions = rejoinsStale ? [change] : [];
-      const delayedReunions = candidates.length > 0 ? [{ ...change, after: candidates }] : [];
+      const immediateReunions = rejoinsStale ? [reunion] : [];
+      const delayedReunions = possibleSuccessors.length > 0 ? [{ ...reunion, after: possibleSuccessors }] : [];
       return [...immediateReunions, ...delayedReunions];
     });
   });

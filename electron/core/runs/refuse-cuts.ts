@@ -12,36 +12,36 @@ import { listStepNodes, type Step } from '../steps/step.ts';
 import type { RemovalRequest } from '../recipes/lab.ts';
 
 /**
- * Returns `steps` unchanged if they can be carried out despite the lab's cut links: all nodes involved must be on one
- * side of the partition, and that side must have the quorums.
- * @param subject the node that the plan is about, if any
- * @param alternative a sentence for the fix, which offers an alternative to healing the links
+ * Returns `steps` unchanged if they can be carried out despite the lab's cut links. All nodes involved must be on one
+ * side of the partition, and that side must have the quorum of each database.
+ * @param subjectNode the node that the plan is about, if any
+ * @param alternativeFix a sentence that offers an alternative to healing the links
  * @throws LabError 'input/invalid' otherwise
  */
 export function checkStepsAgainstCuts(
   view: LabView | null,
   steps: readonly Step[],
-  subject: string | null,
-  alternative?: string,
+  subjectNode: string | null,
+  alternativeFix?: string,
 ): readonly Step[] {
-  const nodes = [...new Set([...(subject === null ? [] : [subject]), ...steps.flatMap(listStepNodes)])];
-  const [firstNode] = nodes;
+  const involvedNodes = [...new Set([...(subjectNode === null ? [] : [subjectNode]), ...steps.flatMap(listStepNodes)])];
+  const [firstNode] = involvedNodes;
   if (view === null || firstNode === undefined) return steps;
-  for (const node of nodes) {
+  for (const node of involvedNodes) {
     const database = findUnreachableQuorum(view, node);
     if (database !== undefined)
       throw createCutLinkError(
         view.name,
         `This needs ${node}, but cut links keep it from a quorum of ${database.short}`,
-        alternative,
+        alternativeFix,
       );
   }
-  const unreachable = listNodesBeyondCut(view, firstNode).filter((node) => nodes.includes(node));
-  if (unreachable.length === 0) return steps;
+  const unreachableNodes = listNodesBeyondCut(view, firstNode).filter((node) => involvedNodes.includes(node));
+  if (unreachableNodes.length === 0) return steps;
   throw createCutLinkError(
     view.name,
-    `This needs ${firstNode} and ${formatNodeList(unreachable)}, which are on different sides of a cut`,
-    alternative,
+    `This needs ${firstNode} and ${formatNodeList(unreachableNodes)}, which are on different sides of a cut`,
+    alternativeFix,
   );
 }
 
@@ -61,9 +61,10 @@ export function checkRemovalAgainstCuts(
     const hasCuts = database.replicas.some(({ cutFrom }) => cutFrom !== undefined);
     if (!hasCuts) continue;
     const tally = getTally(database);
-    const wouldLoseQuorum =
-      tally.members.includes(node) &&
-      listRemainingVoters(database, tally, [node]).length < getQuorumAfterLeave(tally, node).needed;
+    if (!tally.members.includes(node)) continue;
+    const remainingVoters = listRemainingVoters(database, tally, [node]);
+    const { needed: neededVotes } = getQuorumAfterLeave(tally, node);
+    const wouldLoseQuorum = remainingVoters.length < neededVotes;
     if (wouldLoseQuorum)
       throw createCutLinkError(
         view.name,
@@ -73,17 +74,22 @@ export function checkRemovalAgainstCuts(
   const isLeavingNodeContacted = !force && view.nodes.some(({ name, state }) => name === node && state === 'running');
   const forceAdvice = `Or remove it without its help: ${quoteRemedy(view.name, { do: 'remove-member', node, force: true })}`;
   // Force only helps if the leaving node is the one that is cut off from a quorum.
-  const canForce = isLeavingNodeContacted && findUnreachableQuorum(view, node) !== undefined;
-  return checkStepsAgainstCuts(view, steps, isLeavingNodeContacted ? node : null, canForce ? forceAdvice : undefined);
+  const wouldForceHelp = isLeavingNodeContacted && findUnreachableQuorum(view, node) !== undefined;
+  return checkStepsAgainstCuts(
+    view,
+    steps,
+    isLeavingNodeContacted ? node : null,
+    wouldForceHelp ? forceAdvice : undefined,
+  );
 }
 
 /**
- * Refuses a change that needs all members while any link is cut. A new node would also reach both sides of the
- * partition, and so alter the fault.
- * @param what the start of the message, e.g. `A node cannot be added`
+ * Refuses a change that needs all members, if any link is cut. Adding a node is such a change, because the new node
+ * would reach both sides of the partition, and so alter the fault.
+ * @param messageStart e.g. `A node cannot be added`
  * @throws LabError 'input/invalid' if a link is cut
  */
-export function refuseAnyCut(lab: string, found: FoundResources, what: string): void {
-  const cuts = buildKnownLinks(found).all.filter(({ loss }) => loss === 100);
-  if (cuts.length > 0) throw createCutLinkError(lab, `${what} while links are cut. ${describeCuts(cuts)}`);
+export function refuseAnyCut(lab: string, resources: FoundResources, messageStart: string): void {
+  const cuts = buildKnownLinks(resources).all.filter(({ loss: lossPercent }) => lossPercent === 100);
+  if (cuts.length > 0) throw createCutLinkError(lab, `${messageStart} while links are cut. ${describeCuts(cuts)}`);
 }

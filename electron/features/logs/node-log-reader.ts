@@ -6,7 +6,10 @@ import type { FoundNode } from '../../engines/found-resources.ts';
 import { parseLogLines, type LogFile, type LogMark } from '../../core/recipes/log-file.ts';
 import { listLogsOfRunningNode, copyLogsOfStoppedNode, type NodeLogFile } from './node-files.ts';
 
-/** The lines that were added to a node's logs since the last poll. They are not sorted. */
+/**
+ * The lines that were added to a node's logs since the last poll, unsorted, and notes for the user, e.g. on read
+ * errors.
+ */
 export type NewLogLines = Omit<LogBatch, 'first' | 'files'>;
 
 /** How far a file has been read. */
@@ -15,23 +18,21 @@ interface Position {
   readonly inode: string | null;
   /** The byte offset of the first unread line. */
   readonly offset: number;
-  /** The last line that was read. */
   readonly last: LogMark | null;
 }
 
 /**
  * Polls the log files of one node, and returns each line once, even if the node is stopped, replaced or restored in
  * between. While a file stays the same, reading resumes at the stored byte offset. A file that was rotated or is in
- * another container is read anew, and the lines that were already returned are recognised by their time. A note is a
- * message for the user about a node's logs, such as a read error.
+ * another container is read anew, and the lines that were already returned are recognised by their time.
  */
 export class NodeLogReader {
   readonly #positions = new Map<string, Position>();
   /**
    * The last successful read of a stopped or paused node. The files of such a node do not change, so they are read only
-   * once. `state` identifies that stop by the container id, its state, and since when.
+   * once for each stop.
    */
-  #lastStoppedRead: { readonly state: string; readonly notes: readonly LogNote[] } | null = null;
+  #lastStoppedRead: { readonly stopKey: string; readonly notes: readonly LogNote[] } | null = null;
 
   /** @param maxBytesPerFile the most that one poll reads of each file, from its end */
   constructor(
@@ -45,55 +46,56 @@ export class NodeLogReader {
    * poll.
    */
   async poll(node: FoundNode, signal: AbortSignal): Promise<NewLogLines> {
-    const stoppedState = node.state === 'running' ? null : `${node.id} ${node.state} ${node.since}`;
-    if (stoppedState !== null && stoppedState === this.#lastStoppedRead?.state)
+    const isRunning = node.state === 'running';
+    const stopKey = `${node.id} ${node.state} ${node.since}`;
+    if (!isRunning && this.#lastStoppedRead?.stopKey === stopKey)
       return { lines: [], notes: this.#lastStoppedRead.notes, completeFrom: null };
     const lines: (readonly LogLine[])[] = [];
     const notes: LogNote[] = [];
     // If the size limit made this poll skip lines, the time from which no line is missing.
     let completeFrom: Millis | null = null;
-    const addFailureNote = (what: string, thrown: unknown) => {
-      const text = `Cannot read ${what} of ${node.node}: ${toWireError(thrown).message}`;
+    const addFailureNote = (subject: string, thrown: unknown) => {
+      const text = `Cannot read ${subject} of ${node.node}: ${toWireError(thrown).message}`;
       notes.push({ node: node.node, text, failed: true });
     };
     try {
-      const files = await (stoppedState === null
+      const files = await (isRunning
         ? listLogsOfRunningNode(this.engine, node, this.logs, signal)
         : copyLogsOfStoppedNode(this.engine, node, this.logs, this.maxBytesPerFile));
       if (files.length === 0) notes.push({ node: node.node, text: `${node.node} has no log files.`, failed: false });
       for (const file of files) {
-        const fileResult = await this.#read(node, file).catch((thrown: unknown) =>
+        const fileResult = await this.#readNewLines(node, file).catch((thrown: unknown) =>
           addFailureNote(file.log.path, thrown),
         );
         lines.push(fileResult?.lines ?? []);
-        if (fileResult?.isCut === true) completeFrom = getLaterTime(completeFrom, fileResult.lines[0]?.at ?? null);
+        if (fileResult?.hasGap === true) completeFrom = getLaterTime(completeFrom, fileResult.lines[0]?.at ?? null);
       }
     } catch (thrown) {
       addFailureNote('the logs', thrown);
     }
     const hasFailed = notes.some((note) => note.failed);
-    this.#lastStoppedRead = stoppedState === null || hasFailed ? null : { state: stoppedState, notes };
+    this.#lastStoppedRead = isRunning || hasFailed ? null : { stopKey, notes };
     return { lines: lines.flat(), notes, completeFrom };
   }
 
-  /** Reads the new lines of one file. `isCut` is true if the size limit made it skip unread lines. */
-  async #read({ id, node }: FoundNode, { log, inode, size, changedAt, read }: NodeLogFile) {
+  /** Reads the new lines of one file. @returns the lines, and whether the size limit left a gap before them */
+  async #readNewLines({ id: containerId, node }: FoundNode, { log, inode, size, changedAt, read }: NodeLogFile) {
     const position = this.#positions.get(log.name);
     // An unknown inode matches any inode.
     const isSameInode = inode === null || position?.inode === null || position?.inode === inode;
-    const isSameFile = position?.container === id && isSameInode && position.offset <= size;
+    const isSameFile = position?.container === containerId && isSameInode && position.offset <= size;
     const resumeOffset = isSameFile ? position.offset : 0;
-    if (isSameFile && resumeOffset === size) return { lines: [], isCut: false };
-    const start = Math.max(resumeOffset, size - this.maxBytesPerFile);
-    const text = await read(start);
+    if (isSameFile && resumeOffset === size) return { lines: [], hasGap: false };
+    const startOffset = Math.max(resumeOffset, size - this.maxBytesPerFile);
+    const text = await read(startOffset);
     // Leave an unterminated last line for the next poll, since it is still being written.
     const lastLineStart = text.lastIndexOf('\n') + 1;
-    // Invalid UTF-8 (U+FFFD) hides the line's length in bytes, so such a line is passed on at once.
-    const partialLine = text.includes('\ufffd', lastLineStart) ? '' : text.slice(lastLineStart);
+    // With invalid UTF-8 (decoded as U+FFFD), the line's length in bytes is unknown, so it is not held back.
+    const heldBackLine = text.includes('\ufffd', lastLineStart) ? '' : text.slice(lastLineStart);
     // After skipped bytes, the text begins in the middle of a line.
-    const hasSkippedBytes = start > resumeOffset;
+    const hasSkippedBytes = startOffset > resumeOffset;
     const firstLineStart = hasSkippedBytes ? text.indexOf('\n') + 1 : 0;
-    const completeLines = text.slice(firstLineStart, text.length - partialLine.length);
+    const completeLines = text.slice(firstLineStart, text.length - heldBackLine.length);
     const parsedLines = parseLogLines(completeLines, log, {
       node,
       before: isSameFile ? position.last : null,
@@ -103,16 +105,16 @@ export class NodeLogReader {
     // time.
     const lastSeenAt = isSameFile ? -Infinity : (position?.last?.at ?? -Infinity);
     const lines = parsedLines.filter(({ at }) => at > lastSeenAt);
-    const last = lines.at(-1) ?? position?.last ?? null;
-    const offset = size - Buffer.byteLength(partialLine);
+    const lastLine = lines.at(-1) ?? position?.last ?? null;
+    const offset = size - Buffer.byteLength(heldBackLine);
     this.#positions.set(log.name, {
-      container: id,
+      container: containerId,
       inode: inode ?? (isSameFile ? position.inode : null),
       offset,
-      last,
+      last: lastLine,
     });
-    // If some of these lines had been seen before, so had the skipped bytes before them, and nothing is missing.
+    // If any of these lines was seen before, the skipped bytes were too, and there is no gap.
     const areAllLinesNew = lines.length === parsedLines.length;
-    return { lines, isCut: hasSkippedBytes && areAllLinesNew };
+    return { lines, hasGap: hasSkippedBytes && areAllLinesNew };
   }
 }

@@ -22,15 +22,15 @@ const linkFaultSchema = v.object({
 });
 
 const recordSchema = v.object({
-  /** Records that earlier releases wrote have no `kind`, and are always those of experiments. */
+  /** Earlier releases only recorded experiments, and stored no `kind`. */
   kind: v.optional(v.picklist(['drill', 'experiment', 'proof', 'recipe-test', 'writing']), 'experiment'),
   /** True for an experiment that upgrades all nodes. */
   isUpgrade: v.exactOptional(v.boolean()),
   /** The trial's id, which is part of each row that its clients write. */
   id: v.string(),
   /**
-   * The process that runs the trial, and since when (`at`). Null if that process has left the cleanup to
-   * `quorate finish`.
+   * The process that runs the trial, and the time `at` which it took the record. Null if that process has left the
+   * cleanup to `quorate finish`.
    */
   process: v.nullable(v.object({ host: v.string(), pid: v.number(), at: v.number() })),
   /**
@@ -71,17 +71,17 @@ export interface OpenTrial {
 
 /**
  * Creates the record of a trial that this process is about to begin.
- * @param found the lab's containers, or null if the trial will deploy its own lab
+ * @param resources the lab's containers, or null if the trial will deploy its own lab
  */
 export const createTrialRecord = (
   kind: TrialRecord['kind'],
-  found: Pick<FoundResources, 'nodes'> | null,
+  resources: Pick<FoundResources, 'nodes'> | null,
   { clients = [], leaders = [] }: Partial<Pick<TrialRecord, 'clients' | 'leaders'>> = {},
 ): TrialRecord => ({
   kind,
   id: createSeriesName(),
   process: thisProcess(),
-  containers: found?.nodes.map(({ id }) => id) ?? null,
+  containers: resources?.nodes.map(({ id }) => id) ?? null,
   clients,
   hasBegun: false,
   links: null,
@@ -103,21 +103,21 @@ export class OpenTrials {
   /**
    * Returns the lab's running or interrupted trial. Returns null if there is none, or if the record belongs to an
    * earlier lab with the same name.
-   * @param find lists the lab's containers; only called if there is a record
+   * @param findContainers only called if there is a record
    */
   async find(
     lab: string,
-    find: () => Promise<{ readonly nodes: readonly { readonly id: string }[] }>,
+    findContainers: () => Promise<{ readonly nodes: readonly { readonly id: string }[] }>,
   ): Promise<OpenTrial | null> {
     const parsed = v.safeParse(recordSchema, await this.files.read(lab));
     if (!parsed.success) return null;
-    const { containers, process: owner } = parsed.output;
-    if (containers !== null) {
-      const { nodes } = await find();
-      const isSameLab = nodes.some(({ id }) => containers.includes(id));
+    const { containers: containerIds, process: trialProcess } = parsed.output;
+    if (containerIds !== null) {
+      const { nodes } = await findContainers();
+      const isSameLab = nodes.some(({ id }) => containerIds.includes(id));
       if (!isSameLab) return null;
     }
-    return { record: parsed.output, isRunning: owner !== null && isOwnerRunning(owner) };
+    return { record: parsed.output, isRunning: trialProcess !== null && isOwnerRunning(trialProcess) };
   }
 
   /**
@@ -128,10 +128,10 @@ export class OpenTrials {
     return (await this.files.read(lab)) !== undefined;
   }
 
-  /** Checks that no trial except the one with `id` blocks the lab. @throws LabError 'lab/busy' */
-  async assertNoOtherTrial(lab: string, found: Pick<FoundResources, 'nodes'>, id?: string): Promise<void> {
-    const openTrial = await this.find(lab, () => Promise.resolve(found));
-    if (openTrial === null || openTrial.record.id === id) return;
+  /** Checks that no other trial blocks the lab. @throws LabError 'lab/busy' */
+  async assertNoOtherTrial(lab: string, resources: Pick<FoundResources, 'nodes'>, ownTrialId?: string): Promise<void> {
+    const openTrial = await this.find(lab, () => Promise.resolve(resources));
+    if (openTrial === null || openTrial.record.id === ownTrialId) return;
     const blocksLab = openTrial.isRunning || !isDiscardable(openTrial);
     if (blocksLab) throw createTrialBusyError(lab, openTrial);
   }
@@ -140,8 +140,8 @@ export class OpenTrials {
    * Stores the record of a trial that begins, or that this process takes over.
    * @throws LabError 'lab/busy'; Error of the file system
    */
-  async begin(lab: string, found: Pick<FoundResources, 'nodes'>, record: TrialRecord): Promise<void> {
-    await this.assertNoOtherTrial(lab, found, record.id);
+  async begin(lab: string, resources: Pick<FoundResources, 'nodes'>, record: TrialRecord): Promise<void> {
+    await this.assertNoOtherTrial(lab, resources, record.id);
     await this.write(lab, record);
   }
 
@@ -150,19 +150,20 @@ export class OpenTrials {
     return this.files.write(lab, record);
   }
 
-  /** Removes the record of a lab. @param id if given, the record is only removed if it belongs to this trial */
-  async forget(lab: string, id?: string): Promise<void> {
+  /** Removes the record of a lab. @param trialId if given, the record is only removed if it belongs to this trial */
+  async forget(lab: string, trialId?: string): Promise<void> {
     const storedRecord = await this.files.read(lab);
     // Only the id is checked, so that a record that does not fit the full schema can be removed too.
-    const isMatch = id === undefined ? storedRecord !== undefined : v.is(v.object({ id: v.literal(id) }), storedRecord);
-    if (isMatch) await this.files.remove(lab);
+    const shouldRemove =
+      trialId === undefined ? storedRecord !== undefined : v.is(v.object({ id: v.literal(trialId) }), storedRecord);
+    if (shouldRemove) await this.files.remove(lab);
   }
 }
 
 /**
- * Whether the trial was interrupted and its record may be discarded, so that it does not block the next change to the
- * lab. Drills and proofs break a single node, which users can repair by hand, and Keep writing breaks nothing. A
- * proof's snapshot still blocks changes until it is removed.
+ * Whether the trial was interrupted, and is of a kind whose record need not block the next change to the lab. Drills
+ * and proofs break a single node, which users can repair by hand. Keep writing (`writing`) breaks nothing. An
+ * interrupted proof may also leave a snapshot, which blocks changes by itself.
  */
 export const isDiscardable = ({ record: { kind }, isRunning }: OpenTrial): boolean =>
   (kind === 'drill' || kind === 'proof' || kind === 'writing') && !isRunning;
@@ -212,7 +213,7 @@ export function describeOpenTrial(
 }
 
 /** Creates the 'lab/busy' error for a lab that a running or interrupted trial blocks. */
-export function createTrialBusyError(lab: string, open: OpenTrial): LabError {
-  const { message, fix } = describeOpenTrial(lab, open);
+export function createTrialBusyError(lab: string, openTrial: OpenTrial): LabError {
+  const { message, fix } = describeOpenTrial(lab, openTrial);
   return new LabError('lab/busy', message, { fix });
 }

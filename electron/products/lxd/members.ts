@@ -3,8 +3,8 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import type { MemberView } from '../../../shared/model/member-view.ts';
 
 /**
- * Returns the node on which a member runs. In a cluster that was formed by hand, members can have any names: plans use
- * node names, while LXD commands need member names.
+ * Returns the name of a member's node, or the member's own name if it has no node. The two can differ in a cluster that
+ * was formed by hand. Plans use node names, while LXD commands need member names.
  */
 const getNodeName = ({ node, name }: MemberView): string => node ?? name;
 
@@ -19,15 +19,15 @@ export function getMemberName(view: LabView | null, node: string): string {
 }
 
 /**
- * Returns the nodes whose REST API responds. A member that waits for the upgrade of others is not among them, although
- * its replica votes.
+ * Returns the nodes whose REST API responds. A member that is blocked until the others are upgraded is not among them,
+ * although its replica votes.
  */
 export function listNodesServingApi(view: LabView | null): readonly string[] {
-  return (view?.nodes ?? []).filter(({ answers }) => answers.answers).map(({ name }) => name);
+  return (view?.nodes ?? []).filter(({ answers: apiStatus }) => apiStatus.answers).map(({ name }) => name);
 }
 
 /**
- * Returns the database view in which members that wait for an upgrade count as voters. Clients cannot use these
- * members, but their votes count when a server is removed.
+ * Returns the database view in which members that are blocked until an upgrade count as voters. Clients cannot use
+ * these members, but their votes count when a server is removed.
  */
 export const withBlockedVoters = (database: DatabaseView): DatabaseView => withoutImpairments(database, ['blocked']);

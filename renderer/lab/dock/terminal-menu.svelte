@@ -19,13 +19,13 @@
   /** The context menu of a terminal in the dock: copy, paste, search, clear, the terminal options and close. */
   interface Props {
     /** The menu's terminal and position, or null while it is closed. */
-    of: TerminalMenuTarget | null;
+    target: TerminalMenuTarget | null;
     dock: DockState;
     onFind: (session: ShellSession) => void;
-    onEnd: (session: ShellSession) => void;
+    onCloseTerminal: (session: ShellSession) => void;
     onClose: () => void;
   }
-  let { of, dock, onFind, onEnd, onClose }: Props = $props();
+  let { target, dock, onFind, onCloseTerminal, onClose }: Props = $props();
 
   const words = dockWords.menu;
   const shell = getShell();
@@ -62,8 +62,13 @@
       separator: index === 0,
       run: () => dock.toggleOption(option),
     })),
-    { id: 'close', title: words.close, separator: true, run: () => onEnd(session) },
+    { id: 'close', title: words.close, separator: true, run: () => onCloseTerminal(session) },
   ];
 </script>
 
-<PointMenu at={of?.at ?? null} name={words.name} items={of === null ? [] : buildItems(of.session)} {onClose} />
+<PointMenu
+  position={target?.at ?? null}
+  name={words.name}
+  items={target === null ? [] : buildItems(target.session)}
+  {onClose}
+/>

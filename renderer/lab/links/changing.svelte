@@ -12,7 +12,8 @@
   may have been closed.
 -->
 {#if links.isChanging}
-  <p><Mark kind="run" size={14} />{links.buildLine === null ? words.applying : words.buildingShort}</p>
+  {@const isBuildingImage = links.buildLine !== null}
+  <p><Mark kind="run" size={14} />{isBuildingImage ? words.buildingShort : words.applying}</p>
 {/if}
 
 <style>

@@ -13,8 +13,7 @@ function formatYesNo(value: boolean | null): string | null {
 
 /**
  * Lists a replica's fields for the side panel, under the names that the product uses. Fields without a value are
- * omitted. The facts in `more` are collapsed at first, because the table of replicas also shows them or few users need
- * them.
+ * omitted. Some facts are collapsed at first, because the table of replicas also shows them or few users need them.
  */
 export function listReplicaFacts(
   replica: Replica,
@@ -22,39 +21,39 @@ export function listReplicaFacts(
 ): { readonly main: readonly Fact[]; readonly more: readonly Fact[] } {
   const findNodeByServerId = (id: string | null): string | undefined =>
     replica.servers.find((server) => server.id === id)?.node ?? undefined;
-  // A fact is a name with a value. `plain` marks the value as prose rather than code, and `aside` adds dimmed text.
-  const fact = (name: string, value: string | number | null, extra: Partial<Fact> = {}): readonly Fact[] =>
+  const factIfPresent = (name: string, value: string | number | null, extra: Partial<Fact> = {}): readonly Fact[] =>
     value === null || value === '' ? [] : [{ name, value: String(value), ...extra }];
-  const votedFor = findNodeByServerId(replica.vote);
+  const votedForNode = findNodeByServerId(replica.vote);
   const productTerms = database.traits.words;
   const leaderLabel = capitaliseFirstLetter(productTerms.leader);
+  const leaderText = replica.leader === replica.node ? labWords.beliefs.itself : replica.leader;
   return {
     main: [
-      ...fact(words.status, replica.status, { plain: true }),
+      ...factIfPresent(words.status, replica.status, { plain: true }),
       ...listSyncFacts(replica, database),
-      ...(replica.facts ?? []).flatMap(({ label, value }) => fact(label, value)),
-      ...fact(words.passedOver, replica.passedOver ?? null, { plain: true }),
-      ...fact(productTerms.id, replica.serverId),
-      ...fact(words.address, replica.address),
-      ...fact(words.vote, replica.vote, votedFor === undefined ? {} : { aside: votedFor }),
-      ...fact(words.log, replica.log),
-      ...fact(words.notCommitted, replica.notCommitted),
-      ...fact(words.connections, replica.connections.join(' ')),
+      ...(replica.facts ?? []).flatMap(({ label, value }) => factIfPresent(label, value)),
+      ...factIfPresent(words.passedOver, replica.passedOver ?? null, { plain: true }),
+      ...factIfPresent(productTerms.id, replica.serverId),
+      ...factIfPresent(words.address, replica.address),
+      ...factIfPresent(words.vote, replica.vote, votedForNode === undefined ? {} : { aside: votedForNode }),
+      ...factIfPresent(words.log, replica.log),
+      ...factIfPresent(words.notCommitted, replica.notCommitted),
+      ...factIfPresent(words.connections, replica.connections.join(' ')),
     ],
     more: [
-      ...fact(words.role, replica.role, { plain: true }),
-      ...fact(words.connected, formatYesNo(replica.connected), { plain: true }),
-      ...fact(words.votes, formatYesNo(replica.votes), { plain: true }),
-      ...fact(capitaliseFirstLetter(productTerms.term), replica.term),
-      ...fact(leaderLabel, replica.leader === replica.node ? labWords.beliefs.itself : replica.leader, { plain: true }),
-      ...fact(words.clusterId, replica.clusterId),
-      ...fact(words.index, replica.index),
-      ...fact(words.electionTimer, database.electionTimer === null ? null : words.ms(database.electionTimer)),
-      ...fact(
+      ...factIfPresent(words.role, replica.role, { plain: true }),
+      ...factIfPresent(words.connected, formatYesNo(replica.connected), { plain: true }),
+      ...factIfPresent(words.votes, formatYesNo(replica.votes), { plain: true }),
+      ...factIfPresent(capitaliseFirstLetter(productTerms.term), replica.term),
+      ...factIfPresent(leaderLabel, leaderText, { plain: true }),
+      ...factIfPresent(words.clusterId, replica.clusterId),
+      ...factIfPresent(words.index, replica.index),
+      ...factIfPresent(words.electionTimer, database.electionTimer === null ? null : words.ms(database.electionTimer)),
+      ...factIfPresent(
         words.servers,
         replica.servers.map((server) => `${server.id} ${server.node ?? server.address}`).join(', '),
       ),
-      ...fact(words.source, replica.source),
+      ...factIfPresent(words.source, replica.source),
     ],
   };
 }
@@ -69,8 +68,8 @@ function listSyncFacts(replica: Replica, database: DatabaseView): readonly Fact[
   const syncWords = labWords.sync;
   const status = getReplicationStatus(replica, database);
   const lagText = formatReplicationLag(sync) ?? syncWords.notMeasured;
-  const knownConnection = sync.connected ? syncWords.seen : syncWords.notSeen;
-  const connection = sync.connected === null ? labWords.side.unknown : knownConnection;
+  const connectedText = sync.connected ? syncWords.seen : syncWords.notSeen;
+  const connection = sync.connected === null ? labWords.side.unknown : connectedText;
   return [
     { name: syncWords.from, value: sync.from, ...(sync.node === null ? {} : { aside: sync.node }) },
     { name: syncWords.connection, value: connection, plain: true },

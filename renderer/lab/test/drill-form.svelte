@@ -42,9 +42,9 @@
 
 <TestFrame
   {tests}
-  {start}
-  go={words.go}
-  command={node === undefined
+  onStart={start}
+  startLabel={words.go}
+  commandArgs={node === undefined
     ? null
     : ['drill', view.name, '--fault', fault, '--target', node, ...(shouldRestore ? ['--restore'] : [])]}
 >

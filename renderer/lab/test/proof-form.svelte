@@ -34,10 +34,10 @@
 
 <TestFrame
   {tests}
-  {start}
-  go={proofWords.go}
-  command={preview.value === null ? null : ['prove', lab]}
-  error={preview.error}
+  onStart={start}
+  startLabel={proofWords.go}
+  commandArgs={preview.value === null ? null : ['prove', lab]}
+  planError={preview.error}
 >
   {#snippet choices()}
     {#if preview.value !== null}

@@ -43,6 +43,7 @@ export const writingWords = {
   problem: 'Not ended cleanly',
   lane: 'Writes',
   firstLane: 'Writes (shaded: side A)',
-  sideLane: (lane: number) => `Writes, side ${String.fromCharCode(65 + lane)}`,
+  /** In a partition, each side has its own lane. Lane 0 is side A, lane 1 is side B, and so on. */
+  sideLane: (laneIndex: number) => `Writes, side ${String.fromCharCode(65 + laneIndex)}`,
   laneTip: 'Line: acknowledged. Ring: at risk. Cross: failed. Square: lost',
 } as const;

@@ -4,8 +4,12 @@ import { formatCountWithNoun } from '../format.ts';
 export const pageWords = {
   top: {
     /** The label beside the name of a lab, e.g. `MicroOVN · 3 nodes`. */
-    chip: (recipe: string, nodes: number, place?: string) =>
-      [recipe, formatCountWithNoun(nodes, 'node'), ...(place === undefined ? [] : [`on ${place}`])].join(' · '),
+    chip: (recipe: string, nodeCount: number, engineTarget?: string) =>
+      [
+        recipe,
+        formatCountWithNoun(nodeCount, 'node'),
+        ...(engineTarget === undefined ? [] : [`on ${engineTarget}`]),
+      ].join(' · '),
     find: 'Search, or run a command',
     theme: { system: 'Theme: system', light: 'Theme: light', dark: 'Theme: dark' },
     about: 'About Quorate',

@@ -12,6 +12,7 @@ export const captureText: ResultKindFormatter<StoredCapture> = {
     // `place` is a phrase that says where the packets were captured.
     title: `${formatPacketCount(packets)} ${place}`,
   }),
+  // A capture tests nothing, so it has no subject.
   getSubject: () => '',
   getLead: ({ notes }) => `${notes} ${words.lead(captureLimits.files)}`.trim(),
   listFigures: ({ packets, bytes }) => [

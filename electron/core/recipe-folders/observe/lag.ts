@@ -6,7 +6,7 @@ import { getTally } from '../../../../shared/verdict/quorum.ts';
 /** How long a follower may take to reach an index that its leader has reported. */
 const maxLagMs = 5000;
 
-/** An index of the leader that a follower has not reached yet, and when the leader reported it. */
+/** A position in the leader's log (an index) that a follower has not reached yet, and when the leader reported it. */
 interface Goal {
   readonly index: number;
   readonly since: Millis;
@@ -21,13 +21,11 @@ export class LagDetector {
   #leader: string | null = null;
   #goals: ReadonlyMap<string, Goal> = new Map();
   /** The followers that have reached or missed a goal at least once, so that their state is known. */
-  readonly #decided = new Set<string>();
+  readonly #decidedNodes = new Set<string>();
 
-  /**
-   * The followers that have been seen behind for the first time, and for which it is still undecided whether they lag.
-   */
+  /** The followers that are behind their first goal, so that it is not known yet whether they lag. */
   get undecided(): readonly string[] {
-    return [...this.#goals.keys()].filter((node) => !this.#decided.has(node));
+    return [...this.#goals.keys()].filter((node) => !this.#decidedNodes.has(node));
   }
 
   get hasUndecided(): boolean {
@@ -47,8 +45,8 @@ export class LagDetector {
       const isFollowing = hasVotes(database)
         ? replica.kind === 'voter' && replica.answers && replica.cut !== true
         : getReplicationStatus(replica, database)?.state === 'follows';
-      if (!isFollowing || index === null || index < 0 || leaderIndex === null || leaderObservedAt === null)
-        return replica;
+      const hasValidIndex = index !== null && index >= 0;
+      if (!isFollowing || !hasValidIndex || leaderIndex === null || leaderObservedAt === null) return replica;
       const previousGoal = previousGoals.get(node);
       // Keep the previous goal until it is reached, unless the leader's index has fallen below it: a primary that
       // restarts without its data counts from the beginning.
@@ -58,8 +56,9 @@ export class LagDetector {
       const goalAgeMs = (replica.observedAt ?? 0) - goal.since;
       const isLagging = isBehindGoal && goalAgeMs >= maxLagMs;
       if (isBehindGoal) goals.set(node, goal);
+      // A follower that has reached its previous goal keeps up, although it may be behind the new one.
       const hasReachedGoal = index >= (previousGoal ?? goal).index;
-      if (isLagging || hasReachedGoal) this.#decided.add(node);
+      if (isLagging || hasReachedGoal) this.#decidedNodes.add(node);
       const message = `${node} is more than ${maxLagMs / 1000} s behind ${leader}`;
       return isLagging ? { ...replica, impaired: { cause: 'behind', message } } : replica;
     });

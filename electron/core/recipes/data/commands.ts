@@ -10,15 +10,12 @@ import { createProgressListener, parseDataDescription, type DataDescription } fr
 /** The exit code of bash for a program that does not exist. Higher codes stand for signals. */
 export const commandNotFoundExitCode = 127;
 
-/**
- * Returns a sentence that says why a command failed: the most relevant line of its output, or else its exit code. The
- * sentence ends in a full stop, which is added if it is missing.
- */
-export const describeCommandFailure = ({ exitCode, stdout, stderr }: NodeCommandResult): string =>
-  (sanitiseAndTruncate(findCauseLine(stderr) || findCauseLine(stdout), 600) || describeExitCode(exitCode)).replace(
-    /\.?$/,
-    '.',
-  );
+/** Returns a sentence that says why a command failed: the most relevant line of its output, or else its exit code. */
+export const describeCommandFailure = ({ exitCode, stdout, stderr }: NodeCommandResult): string => {
+  const causeLine = findCauseLine(stderr) || findCauseLine(stdout);
+  const cause = sanitiseAndTruncate(causeLine, 600) || describeExitCode(exitCode);
+  return cause.endsWith('.') ? cause : `${cause}.`;
+};
 
 /** 128 + 9: the process was killed by SIGKILL. */
 const sigkillExitCode = 137;
@@ -29,10 +26,12 @@ const describeExitCode = (exitCode: number): string =>
     : `exit code ${exitCode}`;
 
 /**
- * Parses the description that a check command printed about the user's data files.
- * @throws LabError 'input/invalid' if the command rejected the files
+ * Returns the description of the user's data files that a command has printed after checking them.
+ * @param inputName how messages name the files
+ * @throws LabError 'input/invalid' if the command rejected the files or does not exist; 'command/failed' if it was
+ *   killed
  */
-export function requireDataDescription(result: NodeCommandResult, name: string, node: string): DataDescription {
+export function requireDataDescription(result: NodeCommandResult, inputName: string, node: string): DataDescription {
   const description = parseDataDescription(result.stdout);
   if (result.exitCode === 0) return description;
   if (result.exitCode === commandNotFoundExitCode)
@@ -40,11 +39,15 @@ export function requireDataDescription(result: NodeCommandResult, name: string, 
       field: 'lab',
       fix: 'If an earlier Quorate has deployed this lab, deploy a new one.',
     });
-  if (result.exitCode > commandNotFoundExitCode && result.stderr.trim() === '')
-    throw new LabError('command/failed', `The program that read ${name} on ${node} was killed. Nothing was changed.`);
+  const wasKilled = result.exitCode > commandNotFoundExitCode && result.stderr.trim() === '';
+  if (wasKilled)
+    throw new LabError(
+      'command/failed',
+      `The program that read ${inputName} on ${node} was killed. Nothing was changed.`,
+    );
   throw new LabError(
     'input/invalid',
-    `${name} cannot be loaded: ${describeCommandFailure(result)} Nothing was changed.`,
+    `${inputName} cannot be loaded: ${describeCommandFailure(result)} Nothing was changed.`,
     {
       field: 'file',
       ...(description.fix !== null && { fix: description.fix }),
@@ -53,16 +56,16 @@ export function requireDataDescription(result: NodeCommandResult, name: string, 
 }
 
 /**
- * Arranges the files that were uploaded to a workspace (a temporary folder in a node), so that they become the
- * arguments of the recipe's data scripts. Archives are unpacked if `unpacks` is set.
+ * Arranges the files that were uploaded to a workspace (a temporary folder in a node), so that they can be passed to
+ * the recipe's data scripts.
  * @throws LabError 'input/invalid'
  */
 export async function unpackWorkspaceFiles(
-  { workspace, operator, note }: DataServer,
-  names: readonly string[],
+  { workspace, operator, note: reportProgress }: DataServer,
+  fileNames: readonly string[],
   { unpacks }: { readonly unpacks: boolean },
 ): Promise<DataDescription> {
-  const command = on(workspace.node, ...workspace.unpackCommand(names, unpacks));
-  const result = await operator.attempt(command, createProgressListener(note));
-  return requireDataDescription(result, formatInputNames(names), workspace.node);
+  const command = on(workspace.node, ...workspace.unpackCommand(fileNames, unpacks));
+  const result = await operator.attempt(command, createProgressListener(reportProgress));
+  return requireDataDescription(result, formatInputNames(fileNames), workspace.node);
 }

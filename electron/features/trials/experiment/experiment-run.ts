@@ -21,11 +21,9 @@ import { buildExperimentReport, buildExperimentView, type ExperimentProgress } f
 import { ScheduleStepRunner } from './step-runner.ts';
 import { TrialDisks, type PlanReplace } from '../faults/trial-disks.ts';
 
-/**
- * `view`: how long the view is cached while the clients write, since building it checks the whole history. `read`: the
- * timeout for reading the rows at the end.
- */
-const durationsMs = { view: 500, read: 60_000 } as const;
+/** How long the experiment's view is cached while the clients write, since building it checks the whole history. */
+const viewCacheMs = 500;
+const finalReadTimeoutMs = 60_000;
 
 /** The services and options that an experiment needs. */
 export interface ExperimentRunDependencies {
@@ -41,12 +39,8 @@ export interface ExperimentRunDependencies {
  * is executed. At the end it undoes the faults, checks for lost writes and stores a report.
  */
 export class ExperimentRun implements TrialConductor {
-  /**
-   * `at`: when the clients started. `stoppedAt`: when the schedule stopped. `complete`: whether all its steps have run.
-   * `read`: the result of the final read of the rows.
-   */
   readonly #progress: ExperimentProgress = { at: null, stoppedAt: null, complete: false, read: null };
-  #cachedView: { readonly value: ExperimentView; readonly until: number } | null = null;
+  #cachedView: { readonly value: ExperimentView; readonly expiresAt: number } | null = null;
 
   constructor(
     private readonly trial: Trial,
@@ -58,10 +52,15 @@ export class ExperimentRun implements TrialConductor {
     return this.trial.isRolledBack;
   }
 
+  /** `at` is the time at which the clients started. */
+  get #haveClientsStarted(): boolean {
+    return this.#progress.at !== null;
+  }
+
   get view(): ExperimentView {
-    if (this.#cachedView === null || Date.now() > this.#cachedView.until) {
+    if (this.#cachedView === null || Date.now() > this.#cachedView.expiresAt) {
       const value = buildExperimentView(this.trial, this.experiment, this.#progress);
-      this.#cachedView = { value, until: Date.now() + durationsMs.view };
+      this.#cachedView = { value, expiresAt: Date.now() + viewCacheMs };
     }
     return this.#cachedView.value;
   }
@@ -71,29 +70,29 @@ export class ExperimentRun implements TrialConductor {
     const { trial, parts } = this;
     const actions = new TrialActions(stage, trial, parts.planAction, parts.force);
     const disks = new TrialDisks(stage, trial, parts.planReplace);
-    const failover = new FailoverDriver(stage, trial, actions, disks);
+    const failoverDriver = new FailoverDriver(stage, trial, actions, disks);
     // Ending a fault brings a node back, which can lose data. Unless the user accepts that, wait until it is safe.
-    const waitUntilSafe = async (ending?: EndingFaults) => {
-      if (!parts.force) await waitUntilSafeToEndFaults(trial, ending);
+    const waitUntilSafe = async (endingFaults?: EndingFaults) => {
+      if (!parts.force) await waitUntilSafeToEndFaults(trial, endingFaults);
     };
     const stepRunner = new ScheduleStepRunner(stage, trial, {
       waitUntilSafe,
       actions,
-      failoverDriver: failover,
+      failoverDriver: failoverDriver,
       disks,
       force: parts.force,
-      isViewOld: () => Date.now() > (this.#cachedView?.until ?? 0),
+      isViewOld: () => Date.now() > (this.#cachedView?.expiresAt ?? 0),
     });
     await stage.run(this.#buildGuardSteps());
     try {
       await runTrial(stage, trial, {
-        schedule: () => this.#schedule(stage, stepRunner),
-        undo: async (attempt) => {
-          // `attempt` runs one part of the undo, and returns whether it succeeded. The text describes a failure.
-          const isSafeToEndFaults = await attempt('A node cannot come back', waitUntilSafe);
-          return isSafeToEndFaults && failover.undo(attempt);
+        schedule: () => this.#runSchedule(stage, stepRunner),
+        undo: async (tryUndoPart) => {
+          // `tryUndoPart` returns whether its task succeeded. Its text is what users see if the task fails.
+          const isSafeToEndFaults = await tryUndoPart('A node cannot come back', waitUntilSafe);
+          return isSafeToEndFaults && failoverDriver.undo(tryUndoPart);
         },
-        check: () => this.#check(stage),
+        check: () => this.#checkWrites(stage),
       });
     } finally {
       await this.#storeReport();
@@ -112,8 +111,8 @@ export class ExperimentRun implements TrialConductor {
       this.trial.lab,
       {
         // Without a failover manager, only a `failover` step promotes. With one, any fault can cause a promotion.
-        canPromote: ({ promotedBy }) =>
-          promotedBy === undefined ? hasStepKind('failover') : hasStepKind('node', 'disk', 'link', 'partition'),
+        canPromote: ({ promotedBy: failoverManager }) =>
+          failoverManager === undefined ? hasStepKind('failover') : hasStepKind('node', 'disk', 'link', 'partition'),
         // Other faults can be in place at the promotion, and may have taken the newest replica away.
         afterFaults: true,
         crashesServers:
@@ -124,7 +123,7 @@ export class ExperimentRun implements TrialConductor {
     );
   }
 
-  async #schedule(stage: TrialStage, stepRunner: ScheduleStepRunner): Promise<void> {
+  async #runSchedule(stage: TrialStage, stepRunner: ScheduleStepRunner): Promise<void> {
     try {
       await this.#prepareLinks(stage);
       await this.#startClients(stage);
@@ -135,27 +134,27 @@ export class ExperimentRun implements TrialConductor {
       if (!(error instanceof LabError) || !error.code.startsWith('input/')) throw error;
       throw new LabError('command/failed', error.message, { ...toWireError(error), cause: error });
     } finally {
-      if (this.#progress.at !== null) this.#updateProgress({ stoppedAt: Date.now() });
+      if (this.#haveClientsStarted) this.#updateProgress({ stoppedAt: Date.now() });
     }
   }
 
   /** If the schedule has link faults, prepares their image, and records the existing link faults for the rollback. */
   async #prepareLinks(stage: TrialStage): Promise<void> {
-    const { deps, name, faults } = this.trial;
+    const { deps, name: labName, faults } = this.trial;
     if (!this.experiment.steps.some(({ kind }) => kind === 'link' || kind === 'partition')) return;
     // Build the sidecar image in advance, or the first link fault would wait for the build.
     const image = { folder: netImage, tag: await deps.images.tag(netImage) };
     if (deps.engine.traits.hasSidecars === true && !(await deps.engine.images.has(image.tag)))
       await stage.run([{ ...imageStep(image), title: 'Prepare the image for faults of links' }]);
-    // Read the existing link faults through an edit that changes nothing, because the result of an edit also includes
-    // the links of nodes that are down.
-    const { links: existingLinks } = await editLinks(deps, name, (currentLinks) => currentLinks);
+    // Read the existing link faults through an edit that changes nothing. Unlike a plain listing, an edit also returns
+    // the faults of nodes that are down.
+    const { links: existingLinks } = await editLinks(deps, labName, (currentLinks) => currentLinks);
     await faults.prepareLinkFaults(existingLinks);
   }
 
   /**
-   * Starts the clients. If the schedule can erase a replica, it first takes a digest of the user's data, which later
-   * shows whether the user has written anything since.
+   * Starts the clients. If the schedule can erase a replica, a digest of the user's data is taken first. It later shows
+   * whether the user has written anything since.
    */
   async #startClients(stage: TrialStage): Promise<void> {
     const { trial } = this;
@@ -172,30 +171,30 @@ export class ExperimentRun implements TrialConductor {
     });
   }
 
-  async #check(stage: TrialStage): Promise<void> {
-    if (this.#progress.at === null) return;
+  async #checkWrites(stage: TrialStage): Promise<void> {
+    if (!this.#haveClientsStarted) return;
     await stage.runStep('check', 'Check each acknowledged write', async (task) => {
-      this.#updateProgress({ read: await this.#readBack(stage, task) });
+      this.#updateProgress({ read: await this.#readFinalRows(stage, task) });
       task.note(describeExperimentVerdict(this.view) ?? '');
     });
   }
 
   /**
-   * Reads the rows, preferably from the leader. In a split brain, it only reads through the client on the leader's
-   * node, and only if that client is pinned to its own node's server.
+   * Reads the rows, preferably from the leader. In a split brain, only the client on the leader's node is used, and
+   * only if it always connects to the server on that node (is pinned).
    */
-  async #readBack(stage: TrialStage, task: StepTaskContext): Promise<RowReadResult> {
+  async #readFinalRows(stage: TrialStage, task: StepTaskContext): Promise<RowReadResult> {
     const { trial } = this;
-    const view = await stage.inspectLab();
-    const leader = trial.findLeader(view);
-    const leaders = trial.listLeaders(view);
+    const labView = await stage.inspectLab();
+    const leader = trial.findLeader(labView);
+    const leaders = trial.listLeaders(labView);
     const isSplit = leaders.length > 1;
     const servers = trial.clients.nodeClients
       .map(({ server }) => server)
       .filter(({ node }) => !isSplit || (node === leader && trial.isClientPinned(node)))
       .toSorted((a, b) => Number(b.node === leader) - Number(a.node === leader));
     if (servers.length === 0) return { why: `${formatList(leaders)} each accept writes.` };
-    return trial.rows.read(task, servers, durationsMs.read);
+    return trial.rows.read(task, servers, finalReadTimeoutMs);
   }
 
   /**
@@ -204,10 +203,8 @@ export class ExperimentRun implements TrialConductor {
    */
   async #storeReport(): Promise<void> {
     const { trial, experiment, parts } = this;
-    const { at, read } = this.#progress;
-    const haveClientsStarted = at !== null;
-    const missingRead = haveClientsStarted ? { why: 'The rows could not be read.' } : null;
-    this.#updateProgress({ read: read ?? missingRead });
+    const hasMissedFinalRead = this.#haveClientsStarted && this.#progress.read === null;
+    this.#updateProgress({ read: hasMissedFinalRead ? { why: 'The rows could not be read.' } : this.#progress.read });
     await parts.results
       .storeExperiment(buildExperimentReport(trial, experiment, this.#progress))
       .catch((error: unknown) => {

@@ -15,15 +15,13 @@ const maxPlotPoints = 600;
 
 /** How far a running experiment has progressed. */
 export interface ExperimentProgress {
-  /** When the clients began to write; `stoppedAt` is when they stopped. Each is null until then. */
+  /** When the clients began to write. Null until then. */
   at: Millis | null;
+  /** When the clients stopped. Null until then. */
   stoppedAt: Millis | null;
   /** Whether the schedule has run to its end. */
   complete: boolean;
-  /**
-   * The final read of the clients' rows. It has either `found`, the write numbers of each series in the database, or
-   * `why`, the reason why the read failed. Null until the read.
-   */
+  /** The result of reading the clients' rows from the database at the end. Null until then. */
   read: RowReadResult | null;
 }
 
@@ -40,28 +38,32 @@ export function buildExperimentReport(
 }
 
 /**
- * Builds the view of a running or finished experiment. Each client node writes numbered rows, and its history lists
- * those writes and its reads. `checkHistory` compares the histories with the rows of the final read, to find lost
- * writes, stale reads and gaps without writes. The verdict is null until the final read. All times in the view are
- * relative to the start of the clients.
+ * Builds the view of a running or finished experiment. Each client writes numbered rows, and has a history of its
+ * writes and reads. The histories are compared with the rows that the database has at the end, to find lost writes,
+ * stale reads and gaps without writes. All durations and offsets count from the start of the clients.
  */
 export function buildExperimentView(
   trial: Trial,
   { name, experiment }: ResolvedExperiment,
   progress: ExperimentProgress,
 ): ExperimentView {
-  const { at, stoppedAt, complete, read } = progress;
-  const { request, view } = trial.lab;
-  const durationMs = at === null ? 0 : (stoppedAt ?? Date.now()) - at;
-  const history = collectClientHistories(trial, at ?? 0);
-  const finalRead = read !== null && 'found' in read ? read : null;
+  const { at: startedAt, stoppedAt, complete, read: finalRead } = progress;
+  const { request, view: labView } = trial.lab;
+  const durationMs = startedAt === null ? 0 : (stoppedAt ?? Date.now()) - startedAt;
+  const histories = collectClientHistories(trial, startedAt ?? 0);
+  const hasFinalRead = finalRead !== null;
+  const successfulRead = hasFinalRead && 'found' in finalRead ? finalRead : null;
   const rowsByNode =
-    finalRead &&
-    new Map(
-      trial.clients.nodeClients.map(({ node, series }) => [node, finalRead.found.get(series) ?? new Set<number>()]),
-    );
-  const checked = checkHistory(history, rowsByNode, durationMs);
-  const unknownReason = read !== null && 'why' in read ? read.why : 'No write was acknowledged.';
+    successfulRead === null
+      ? null
+      : new Map(
+          trial.clients.nodeClients.map(({ node, series }) => [
+            node,
+            successfulRead.found.get(series) ?? new Set<number>(),
+          ]),
+        );
+  const analysis = checkHistory(histories, rowsByNode, durationMs);
+  const unknownVerdictReason = hasFinalRead && 'why' in finalRead ? finalRead.why : 'No write was acknowledged.';
   // The plot's time axis is divided into slots. Only the slowest write and the stalest read of each slot are drawn.
   const toPlotSlot = (ms: number) => Math.floor((ms / Math.max(durationMs, 1)) * maxPlotPoints);
   return {
@@ -73,24 +75,24 @@ export function buildExperimentView(
     title: experiment.title,
     ...('seed' in experiment.schedule ? { seed: experiment.schedule.seed } : {}),
     description: experiment.description,
-    database: findWrittenDatabase(trial.lab, view)?.title ?? '',
-    at,
+    database: findWrittenDatabase(trial.lab, labView)?.title ?? '',
+    at: startedAt,
     duration: durationMs,
-    verdict: read === null ? null : checked.verdict,
-    why: read !== null && checked.verdict === 'unknown' ? unknownReason : null,
+    verdict: hasFinalRead ? analysis.verdict : null,
+    why: hasFinalRead && analysis.verdict === 'unknown' ? unknownVerdictReason : null,
     complete,
-    faults: trial.timeline.spans(at ?? 0),
-    writes: checked.writes,
-    lost: checked.lost,
-    gaps: checked.gaps,
-    clients: checked.clients.map((summary, index) => {
+    faults: trial.timeline.spans(startedAt ?? 0),
+    writes: analysis.writes,
+    lost: analysis.lost,
+    gaps: analysis.gaps,
+    clients: analysis.clients.map((summary, index) => {
       const client = trial.clients.nodeClients[index];
       return { ...summary, server: client?.server.remote.address ?? '', why: client?.history.lastError ?? null };
     }),
-    readFrom: finalRead === null ? [] : [finalRead.node],
-    points: keepLargestPerKey(checked.points, ({ node, result, ms }) => `${node} ${result} ${toPlotSlot(ms)}`, 'took'),
-    stale: keepLargestPerKey(checked.stale, ({ node, ms }) => `${node} ${toPlotSlot(ms)}`, 'age'),
-    // What the rollback could not undo.
+    readFrom: successfulRead === null ? [] : [successfulRead.node],
+    points: keepLargestPerKey(analysis.points, ({ node, result, ms }) => `${node} ${result} ${toPlotSlot(ms)}`, 'took'),
+    stale: keepLargestPerKey(analysis.stale, ({ node, ms }) => `${node} ${toPlotSlot(ms)}`, 'age'),
+    // `left` lists what the rollback could not undo.
     left: trial.cleanupFailures.map(describeRollbackFailure),
   };
 }
@@ -99,16 +101,21 @@ export function buildExperimentView(
 const collectClientHistories = ({ clients }: Trial, originAt: Millis) =>
   clients.nodeClients.map((client) => client.report(originAt));
 
-/** Lists what distinguished the lab from its recipe's defaults at the start of the experiment. */
+/**
+ * Lists how the lab differed from its recipe's defaults at the start of the experiment: changed settings, and link
+ * faults.
+ */
 function listNonDefaultSettings(trial: Trial): readonly string[] {
   const { request, recipe, view, canary } = trial.lab;
   const database = findWrittenDatabase(trial.lab, view);
   const settings = { ...request.settings, ...(database && canary.getObservedSettings?.(database)) };
-  const changedSettings = recipe.info.parameters.flatMap(({ key, type, default: defaultValue }) =>
+  const changedSettings = recipe.info.parameters.flatMap(({ key, type, default: defaultValue }) => {
+    const isDefault = (settings[key] ?? defaultValue) === defaultValue;
     // Text parameters are left out, because their value can be a whole file or a secret.
-    (settings[key] ?? defaultValue) === defaultValue || type === 'text' ? [] : [`${key}=${settings[key]}`],
-  );
-  return [...changedSettings, ...(listLabLinks(view).length === 0 ? [] : ['bad links'])];
+    return isDefault || type === 'text' ? [] : [`${key}=${settings[key]}`];
+  });
+  const hasLinkFaults = listLabLinks(view).length > 0;
+  return [...changedSettings, ...(hasLinkFaults ? ['bad links'] : [])];
 }
 
 /** Returns one item for each key: the item with the largest number in `field`. */

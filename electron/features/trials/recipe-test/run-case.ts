@@ -32,28 +32,31 @@ export async function runCase(
   const startedAt = Date.now();
   const checks: CaseCheck[] = [];
   let currentActivity = 'preparing the lab';
-  const note = (text: string) => {
+  const reportActivity = (text: string) => {
     currentActivity = text;
     context.note(text);
   };
-  const buildResult = (result: CaseResult['result']) => ({
+  const buildCaseResult = (result: CaseResult['result']) => ({
     id,
     title,
     result,
     seconds: getElapsedSeconds(startedAt),
     checks,
   });
-  context.labFixture.note = note;
+  context.labFixture.note = reportActivity;
   try {
-    await run({ ...context, id, note, report: (check) => void checks.push(check) });
+    await run({ ...context, id, note: reportActivity, report: (check) => void checks.push(check) });
   } catch (error) {
     const { code, message, detail = '' } = toWireError(error);
-    if (!recipeErrorCodes.includes(code) || signal.aborted)
-      return { ended: buildResult(getWorstCheckResult(checks) === 'failed' ? 'failed' : 'not-run'), error };
+    const isRecipeError = recipeErrorCodes.includes(code) && !signal.aborted;
+    if (!isRecipeError) {
+      const hasFailedCheck = getWorstCheckResult(checks) === 'failed';
+      return { ended: buildCaseResult(hasFailedCheck ? 'failed' : 'not-run'), error };
+    }
     const details = [...getLastOutputLines(message), ...getLastOutputLines(detail).map((line) => `  ${line}`)];
     checks.push({ what: currentActivity, claimed: 'it works', happened: 'it fails', result: 'failed', details });
   } finally {
     context.labFixture.note = () => undefined;
   }
-  return { ended: buildResult(getWorstCheckResult(checks)) };
+  return { ended: buildCaseResult(getWorstCheckResult(checks)) };
 }

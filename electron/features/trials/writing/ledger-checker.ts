@@ -17,13 +17,11 @@ const replicationGraceMs = 1000;
 /** The maximum number of series that one round removes, since some products need a request for each row. */
 const maxSeriesRemovedPerRound = 2;
 
-/**
- * The state of the lab for one round of checks. `sides` has the writing client of each side of a partition, or a single
- * client without a partition. A client's `last.writes` is the result of its latest write.
- */
+/** The state of the lab for one round of checks. */
 export interface CheckRound {
   readonly clients: TrialClients;
   readonly database: DatabaseView;
+  /** The writing client on each side of a partition. Without a partition there is one side. */
   readonly sides: readonly SideClient[];
   /** The nodes on each side of a partition; empty without one. */
   readonly groups: readonly (readonly string[])[];
@@ -31,8 +29,10 @@ export interface CheckRound {
 
 const isDown = ({ kind }: Replica) => kind === 'gone' || kind === 'stopped' || kind === 'frozen';
 /** Whether a replica is a primary, or could be one because its role is unknown. */
-const mayAcceptWrites = (one: Replica) => !isDown(one) && (one.leads ?? one.kind === 'unknown');
-const hasRow = (rows: RowsBySeries, { series, n }: TrackedWrite) => rows.get(series)?.has(n) === true;
+const mayAcceptWrites = (replica: Replica) => !isDown(replica) && (replica.leads ?? replica.kind === 'unknown');
+const hasRow = (rows: RowsBySeries, { series, n: writeNumber }: TrackedWrite) =>
+  rows.get(series)?.has(writeNumber) === true;
+const wasLastWriteAcknowledged = ({ last }: SideClient) => last.writes === 'acknowledged';
 /**
  * Returns the node whose replica a side reads: the client's own if its server responds, otherwise another on its side.
  */
@@ -40,21 +40,19 @@ const getReaderNode = ({ node, placement }: SideClient) =>
   placement.respondingNodes.includes(node) ? node : (placement.respondingNodes[0] ?? node);
 
 /**
- * Returns the sides whose rows are worth listing. In a consensus database, a side that can write has all writes, so
- * only such sides are listed if there are any. Waiting for the other sides would only delay the round.
+ * Returns the sides whose rows are worth listing. In a consensus database, a side that can write has all writes. If
+ * there is such a side, waiting for the others would only delay the round.
  */
 function selectSidesToList({ database, sides }: CheckRound): readonly SideClient[] {
-  const writingSides = sides.filter(({ last }) => last.writes === 'acknowledged');
+  const writingSides = sides.filter(wasLastWriteAcknowledged);
   return hasVotes(database) && writingSides.length > 0 ? writingSides : sides;
 }
 
 /**
- * The background check of Keep writing. It compares the ledger (the list of acknowledged writes) with the database, and
- * removes the rows that the ledger does not need any more.
+ * The background check of Keep writing. It compares the acknowledged writes in the `WriteLedger` with the rows in the
+ * database, and removes the rows that are no longer needed.
  *
- * A write is lost if no server that accepts writes has it. It is at risk if a failover could lose it. A side is the
- * writing client on one side of a partition; without a partition there is one. Rows are removed by series, a named
- * group of rows. A mark is the row that registers a series, and writing one proves that a server accepts writes.
+ * A write is lost if no server that accepts writes has it. It is at risk if a failover could lose it.
  */
 export class LedgerChecker {
   /**
@@ -62,13 +60,10 @@ export class LedgerChecker {
    * been such a round.
    */
   readonly checkedAt: { lost: Millis | null; atRisk: Millis | null } = { lost: null, atRisk: null };
-  /**
-   * By node: the connection that polls its replica. A reader's `lastError` is null after a successful poll, and
-   * otherwise the error.
-   */
+  /** By node: the connection that polls its replica. */
   #readers = new Map<string, ReplicaReader>();
   /** The rows that each side listed in the last round. */
-  #lastLists = new Map<SideClient, RowsBySeries>();
+  #lastRowsBySide = new Map<SideClient, RowsBySeries>();
 
   constructor(private readonly ledger: WriteLedger) {}
 
@@ -83,9 +78,9 @@ export class LedgerChecker {
 
   /**
    * Runs one round, and updates the ledger.
-   * 1. It lists the rows through the clients, and sets each write's `isListed`.
+   * 1. It lists the rows through each side's client.
    * 2. It confirms that unlisted writes are really missing.
-   * 3. It polls each replica, which updates each write's `replicaNodes`, the nodes that have the write.
+   * 3. It polls each replica, to find out which nodes have each write.
    * 4. It decides which writes are lost, which are at risk, and which need no more tracking.
    */
   async check(round: CheckRound): Promise<void> {
@@ -95,40 +90,39 @@ export class LedgerChecker {
     const startedAt = Date.now();
     const writes = [...ledger.tracked];
     const readersAtStart = this.#readers;
-    this.#lastLists = await this.#list(sides, (connection) => connection.list());
-    const lists = [...this.#lastLists.values()];
-    if (lists.length > 0) for (const write of writes) write.isListed = lists.some((rows) => hasRow(rows, write));
-    const missingWrites = await this.#confirmMissing(
-      sides,
-      lists.length > 0 ? writes.filter(({ isListed }) => !isListed) : [],
-    );
+    // `disconnect` replaces the map of readers. This round's data is then out of date.
+    const wasDisconnected = () => readersAtStart !== this.#readers;
+    this.#lastRowsBySide = await this.#listRowsBySide(sides, (connection) => connection.list());
+    const lists = [...this.#lastRowsBySide.values()];
+    const didAnySideRespond = lists.length > 0;
+    if (didAnySideRespond) for (const write of writes) write.isListed = lists.some((rows) => hasRow(rows, write));
+    const unlistedWrites = didAnySideRespond ? writes.filter(({ isListed }) => !isListed) : [];
+    const missingWrites = await this.#confirmMissing(sides, unlistedWrites);
     // In a consensus database, no acknowledged write is at risk, so its replicas need no comparison.
     const replicas = hasVotes(database) ? [] : database.replicas.filter(({ kind }) => kind !== 'none');
     const writesToPoll = writes.filter(
       ({ at, isListed }) => startedAt - at >= replicationGraceMs || isListed === false,
     );
-    // A different map means that {@link disconnect} was called meanwhile, so this round's data is out of date.
-    if (readersAtStart !== this.#readers) return;
+    if (wasDisconnected()) return;
     const runningNodes = replicas.filter((one) => !isDown(one)).map(({ node }) => node);
     await this.#pollReplicas(round.clients, [...round.sides.map(getReaderNode), ...runningNodes], writesToPoll);
-    if (readersAtStart !== this.#readers) return;
+    if (wasDisconnected()) return;
     const wasRead = ({ node }: Replica) => this.#readers.get(node)?.lastError === null;
-    const primaries = replicas.filter(mayAcceptWrites);
-    // A missing write is only lost if every possible primary was read, and none has it (`replicaNodes` lists the nodes
-    // that do).
-    if (primaries.every(wasRead))
+    const possiblePrimaries = replicas.filter(mayAcceptWrites);
+    // A missing write is only lost if every possible primary was read, and none has it.
+    if (possiblePrimaries.every(wasRead))
       ledger.recordLost(
-        missingWrites.filter(({ replicaNodes }) => !primaries.some(({ node }) => replicaNodes.has(node))),
+        missingWrites.filter(({ replicaNodes }) => !possiblePrimaries.some(({ node }) => replicaNodes.has(node))),
       );
-    // In a consensus database, a server that accepts no writes can lag, and no other replica is queried. An unlisted
-    // write that was not confirmed as missing therefore leaves the round inconclusive.
+    // In a consensus database, an unlisted write may only mean that the server lags. Unless a write was confirmed as
+    // missing, such a round proves nothing.
     const isInconclusive = hasVotes(database) && missingWrites.length === 0 && writes.some(({ isListed }) => !isListed);
-    if (lists.length > 0 && !isInconclusive) checkedAt.lost = startedAt;
-    if (replicas.every((one) => wasRead(one) || !one.answers)) {
+    if (didAnySideRespond && !isInconclusive) checkedAt.lost = startedAt;
+    const wereRespondingReplicasRead = replicas.every((replica) => wasRead(replica) || !replica.answers);
+    if (wereRespondingReplicasRead) {
       for (const write of writesToPoll) write.isAtRisk = isWriteAtRisk(write, replicas, round.groups);
       checkedAt.atRisk = startedAt;
     }
-    // Stop tracking the old writes that are safe.
     ledger.settle(
       replicas.map(({ node }) => node),
       startedAt,
@@ -138,13 +132,13 @@ export class LedgerChecker {
   /**
    * Removes a few obsolete series among those that the last check listed. After a failure, the next round tries again.
    */
-  async sweep({ parts: { id } }: TrialClients, sides: readonly SideClient[]): Promise<void> {
+  async sweep({ parts: { id: trialId } }: TrialClients, sides: readonly SideClient[]): Promise<void> {
     // A busy series can contain writes that the ledger does not know yet.
     const busySeriesOfAllSides = sides.flatMap(({ busySeries }) => busySeries);
     const neededSeries = new Set([...busySeriesOfAllSides, ...this.ledger.tracked.map(({ series }) => series)]);
-    for (const side of sides.filter(({ last }) => last.writes === 'acknowledged')) {
-      const ownSeries = [...(this.#lastLists.get(side)?.keys() ?? [])].filter(
-        (series) => getSeriesOwner(series) === id,
+    for (const side of sides.filter(wasLastWriteAcknowledged)) {
+      const ownSeries = [...(this.#lastRowsBySide.get(side)?.keys() ?? [])].filter(
+        (series) => getSeriesOwner(series) === trialId,
       );
       const obsoleteSeries = ownSeries.filter((series) => !neededSeries.has(series)).slice(0, maxSeriesRemovedPerRound);
       if (obsoleteSeries.length > 0)
@@ -155,12 +149,12 @@ export class LedgerChecker {
   }
 
   /** Removes all rows that the ledger does not need. Call it only while no client writes. */
-  async clear({ parts: { id } }: TrialClients, sides: readonly SideClient[]): Promise<void> {
+  async clear({ parts: { id: trialId } }: TrialClients, sides: readonly SideClient[]): Promise<void> {
     const neededSeries = new Set(this.ledger.tracked.map(({ series }) => series));
     for (const side of sides) {
-      const listedSeries = [...(this.#lastLists.get(side)?.keys() ?? [])];
+      const listedSeries = [...(this.#lastRowsBySide.get(side)?.keys() ?? [])];
       const obsoleteSeries = listedSeries.filter(
-        (series) => getSeriesOwner(series) === id && !neededSeries.has(series),
+        (series) => getSeriesOwner(series) === trialId && !neededSeries.has(series),
       );
       if (obsoleteSeries.length > 0)
         await catchFailureMessage(side.writer.query((connection) => connection.cleanUp(obsoleteSeries)));
@@ -174,34 +168,34 @@ export class LedgerChecker {
   }
 
   /**
-   * Returns those of the writes that are also missing on the servers that currently accept writes. It writes a mark
-   * before it lists the rows, to prove that the server accepts writes. Returns none if no server does.
+   * Returns those of the writes that are also missing on the servers that currently accept writes, and none if no
+   * server does. To prove that a server accepts writes, it first writes a mark: the row that registers a series.
    */
   async #confirmMissing(
     sides: readonly SideClient[],
     writes: readonly TrackedWrite[],
   ): Promise<readonly TrackedWrite[]> {
     if (writes.length === 0) return [];
-    const listsAfterMark = await this.#list(sides, async (connection, { batches: { current } }) => {
+    const rowsBySide = await this.#listRowsBySide(sides, async (connection, { batches: { current } }) => {
       await connection.mark(current);
       const rows = await connection.list();
       if (!rows.has(current)) throw new LabError('source/silent', 'The rows are from another server than the mark.');
       return rows;
     });
-    const lists = [...listsAfterMark.values()];
+    const lists = [...rowsBySide.values()];
     for (const write of writes) write.isListed = lists.some((rows) => hasRow(rows, write));
     return lists.length === 0 ? [] : writes.filter(({ isListed }) => !isListed);
   }
 
   /** Runs a listing request on each side, and returns the rows of those sides on which it succeeded. */
-  async #list(
+  async #listRowsBySide(
     sides: readonly SideClient[],
     request: (connection: TestConnection, side: SideClient) => Promise<RowsBySeries>,
   ): Promise<Map<SideClient, RowsBySeries>> {
     const lists = new Map<SideClient, RowsBySeries>();
-    const list = async (side: SideClient) =>
+    const listSide = async (side: SideClient) =>
       lists.set(side, await side.writer.query((connection) => request(connection, side)));
-    await Promise.all(sides.map((side) => catchFailureMessage(list(side))));
+    await Promise.all(sides.map((side) => catchFailureMessage(listSide(side))));
     return lists;
   }
 
@@ -215,40 +209,37 @@ export class LedgerChecker {
       this.#readers.delete(node);
     }
     for (const node of nodes) {
-      const client = this.#readers.has(node) ? null : clients.parts.createClient(node);
+      if (this.#readers.has(node)) continue;
+      const client = clients.parts.createClient(node);
       // Skip nodes without a server, of which a side can consist entirely.
-      if (client?.remotes.some((one) => one.node === node) === true || client?.local?.node === node)
-        this.#readers.set(node, new ReplicaReader(client, node));
+      const hasServer = client.remotes.some((remote) => remote.node === node) || client.local?.node === node;
+      if (hasServer) this.#readers.set(node, new ReplicaReader(client, node));
     }
     await Promise.all([...this.#readers.values()].map((reader) => reader.poll(writes, clients.probeSeries)));
   }
 }
 
 /**
- * Whether a write would be lost by promoting another replica, or by keeping another primary of a split brain. That is
- * so if some replica lacks the write, and one of these holds:
- * - At most one of several replicas has the write.
- * - No responding primary has it, and a responding replica lacks it.
- * - A whole side of a partition lacks it.
- * - A responding primary lacks it.
- * @param write its `replicaNodes` has the nodes that are known to have it
+ * Whether a write would be lost by promoting another replica, or by keeping another primary of a split brain.
  * @param replicas empty for a consensus database, where no acknowledged write is at risk
  */
 export function isWriteAtRisk(
   { replicaNodes }: Pick<TrackedWrite, 'replicaNodes'>,
   replicas: readonly Replica[],
-  groups: CheckRound['groups'],
+  nodesBySide: CheckRound['groups'],
 ): boolean {
-  const replicasWithout = replicas.filter(({ node }) => !replicaNodes.has(node));
-  if (replicasWithout.length === 0) return false;
-  const hasAtMostOneCopy = replicas.length - replicasWithout.length <= 1;
-  if (hasAtMostOneCopy) return replicas.length > 1;
+  const replicasLackingWrite = replicas.filter(({ node }) => !replicaNodes.has(node));
+  if (replicasLackingWrite.length === 0) return false;
+  const isOnAtMostOneReplica = replicas.length - replicasLackingWrite.length <= 1;
+  if (isOnAtMostOneReplica) return replicas.length > 1;
   // If no responding primary has the write, the user can promote any replica.
   const isOnRespondingPrimary = replicas.some(
     ({ node, answers, leads }) => answers && leads === true && replicaNodes.has(node),
   );
-  if (!isOnRespondingPrimary && replicasWithout.some(({ answers }) => answers)) return true;
-  const isMissingOnSide = (group: readonly string[]) =>
-    replicasWithout.some(({ node }) => group.includes(node)) && !group.some((node) => replicaNodes.has(node));
-  return groups.some(isMissingOnSide) || replicasWithout.some(({ answers, leads }) => answers && leads === true);
+  if (!isOnRespondingPrimary && replicasLackingWrite.some(({ answers }) => answers)) return true;
+  const isMissingOnSide = (sideNodes: readonly string[]) =>
+    replicasLackingWrite.some(({ node }) => sideNodes.includes(node)) &&
+    !sideNodes.some((node) => replicaNodes.has(node));
+  const isMissingOnRespondingPrimary = replicasLackingWrite.some(({ answers, leads }) => answers && leads === true);
+  return nodesBySide.some(isMissingOnSide) || isMissingOnRespondingPrimary;
 }

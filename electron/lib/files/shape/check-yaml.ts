@@ -7,7 +7,7 @@ import { buildYamlTree } from './tree.ts';
 export interface CheckedYaml<T> {
   /** The parsed value, with placeholders for invalid values. Null if the YAML is broken, or is not a map. */
   readonly value: T | null;
-  /** The validation errors. Further checks add theirs. */
+  /** The validation errors. The caller may add those of its own checks. */
   readonly findings: ValidationFindings;
 }
 
@@ -16,17 +16,18 @@ export interface CheckedYaml<T> {
  * lab files, experiments, `recipe.yaml` and the front matter of walkthroughs.
  */
 export function checkYaml<T>(yaml: YamlText, shape: YamlShape<T>): CheckedYaml<T> {
-  const { tree, faults } = buildYamlTree(yaml);
-  const found = new ValidationFindings(yaml, tree);
-  for (const { at, message, fix } of [...yaml.faults, ...faults]) found.reportUnreadable([], at, [message, fix]);
-  if (found.errors.length > 0) return { value: null, findings: found };
-  if (tree.kind === 'map')
-    return { value: shape.read(tree, { path: [], at: tree.at, findings: found }), findings: found };
-  // The document is not a map. A key is required if it has no default (`fallback`).
+  const rootPath = [] as const;
+  const { tree, faults: treeErrors } = buildYamlTree(yaml);
+  const findings = new ValidationFindings(yaml, tree);
+  for (const { at, message, fix } of [...yaml.faults, ...treeErrors])
+    findings.reportUnreadable(rootPath, at, [message, fix]);
+  if (findings.errors.length > 0) return { value: null, findings };
+  if (tree.kind === 'map') return { value: shape.read(tree, { path: rootPath, at: tree.at, findings }), findings };
+  // The document is not a map, so tell the user which keys it needs.
   const requiredKeys = Object.entries(shape.section?.keys ?? {}).filter(([, { fallback }]) => fallback === undefined);
-  found.reportUnreadable([], tree.at, [
+  findings.reportUnreadable(rootPath, tree.at, [
     `${shape.description.replace(/^./, (letter) => letter.toUpperCase())} consists of lines \`key: value\`.`,
     `It needs ${requiredKeys.map(([key]) => `\`${key}\``).join(', ')}.`,
   ]);
-  return { value: null, findings: found };
+  return { value: null, findings };
 }

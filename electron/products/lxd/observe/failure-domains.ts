@@ -13,7 +13,7 @@ export interface FailureDomainFacts {
   readonly database: DatabaseView;
   /** The product's member list, or null while it is unknown. */
   readonly members: readonly ClusterMember[] | null;
-  /** Returns the lab node that has this address, or null. */
+  /** Returns the name of the lab node that has this address, or null. */
   readonly nodeAt: (address: string) => string | null;
 }
 
@@ -23,13 +23,13 @@ export interface FailureDomainFacts {
  */
 export function buildFailureDomainWarnings({ lab, database, members, nodeAt }: FailureDomainFacts): readonly Warning[] {
   const quorum = getQuorum(database);
-  const { voting, state, leader } = quorum;
+  const { voting: voters, state, leader } = quorum;
   const domainByNode = new Map(
     (members ?? []).map(({ address, failureDomain }) => [nodeAt(address), failureDomain || defaultDomain] as const),
   );
   const domainNames = [...new Set(domainByNode.values())].toSorted();
   if (state !== 'quorum' || domainNames.length < 2) return [];
-  const listVoters = (domain: string) => voting.filter((node) => domainByNode.get(node) === domain);
+  const listVoters = (domain: string) => voters.filter((node) => domainByNode.get(node) === domain);
   // A domain is critical if the cluster would lose its quorum without the voters in that domain.
   const criticalDomain = domainNames.find(
     (domain) => domain !== defaultDomain && !keepsQuorum(quorum, listVoters(domain)),
@@ -39,7 +39,7 @@ export function buildFailureDomainWarnings({ lab, database, members, nodeAt }: F
   return [
     {
       code: 'database/one-domain',
-      message: `Losing ${criticalDomain} ends the cluster: ${criticalVoters.length} of ${voting.length} votes are there.`,
+      message: `Losing ${criticalDomain} ends the cluster: ${criticalVoters.length} of ${voters.length} votes are there.`,
       fix: describeFix(),
       database: database.id,
     },
@@ -61,9 +61,9 @@ export function buildFailureDomainWarnings({ lab, database, members, nodeAt }: F
     // `move-role` shuts the voter's daemon down, which hands its vote to another member. The daemon is then started
     // again.
     const moveHint = `To move a vote out of ${criticalDomain}: ${quoteRemedy(lab, actionRemedy('move-role', voterToMove))}, then ${quoteRemedy(lab, actionRemedy('start-daemon', voterToMove))}.`;
-    const thirdDomainHint =
-      domainNames.length === 2 ? 'With two failure domains, one of them always has the majority: use three.' : '';
-    if (receivingDomains.length > 0) return `${moveHint} ${thirdDomainHint}`.trimEnd();
-    return thirdDomainHint === '' ? 'Add members in other failure domains.' : thirdDomainHint;
+    const hasOnlyTwoDomains = domainNames.length === 2;
+    const thirdDomainHint = 'With two failure domains, one of them always has the majority: use three.';
+    if (receivingDomains.length > 0) return hasOnlyTwoDomains ? `${moveHint} ${thirdDomainHint}` : moveHint;
+    return hasOnlyTwoDomains ? thirdDomainHint : 'Add members in other failure domains.';
   }
 }

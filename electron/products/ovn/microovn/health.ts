@@ -10,7 +10,7 @@ import { waitForPort } from '../workloads/demo-ports.ts';
  * Waits until all nodes are members with their final role, every database has its replicas and a leader, and all
  * chassis exist.
  */
-export function microovnHealthStep(labNodes: readonly OvnNodeAddresses[], demo: boolean): StepOf<'wait'> {
+export function microovnHealthStep(labNodes: readonly OvnNodeAddresses[], hasDemoPorts: boolean): StepOf<'wait'> {
   const nodes = labNodes.map(({ node }) => node);
   return {
     kind: 'wait',
@@ -22,8 +22,8 @@ export function microovnHealthStep(labNodes: readonly OvnNodeAddresses[], demo: 
       describeMissingOvsdbReplicas(view, 'cluster', listMembersWithRole(view, 'voter')) ??
       describeMissingCentral(view, nodes) ??
       describeMissingChassis(view, nodes) ??
-      (demo ? describeUnboundPorts(view, nodes) : null),
-    script: nodes.flatMap((node) => buildWaitCommands(node, demo)),
+      (hasDemoPorts ? describeUnboundPorts(view, nodes) : null),
+    script: nodes.flatMap((node) => buildWaitCommands(node, hasDemoPorts)),
   };
 }
 
@@ -31,7 +31,7 @@ export function microovnHealthStep(labNodes: readonly OvnNodeAddresses[], demo: 
  * Waits until a new member has its role, its own servers are connected and its chassis exists. Problems of other
  * members are ignored, since rolling back the join would not repair them.
  */
-export function microovnJoinedStep(node: string, demo: boolean): Step {
+export function microovnJoinedStep(node: string, hasDemoPorts: boolean): Step {
   return {
     kind: 'wait',
     id: 'health',
@@ -42,21 +42,23 @@ export function microovnJoinedStep(node: string, demo: boolean): Step {
       checkMemberJoined(view, node, 'ONLINE') ??
       describeMissingServers(view, node) ??
       describeMissingChassis(view, [node]) ??
-      (demo ? describeUnboundPorts(view, [node]) : null),
-    script: buildWaitCommands(node, demo),
+      (hasDemoPorts ? describeUnboundPorts(view, [node]) : null),
+    script: buildWaitCommands(node, hasDemoPorts),
   };
 }
 
-/** The commands with which a script waits until a node has its daemon, its chassis and any demo port. */
-const buildWaitCommands = (node: string, demo: boolean): readonly NodeCommand[] => [
+/**
+ * Builds the commands with which an exported script waits until a node has its daemon, its chassis and any demo port.
+ */
+const buildWaitCommands = (node: string, hasDemoPorts: boolean): readonly NodeCommand[] => [
   on(node, 'microovn', 'waitready', '--timeout', '60'),
   on(node, 'microovn.ovn-sbctl', '--timeout=60', 'wait-until', 'chassis', node),
-  ...(demo ? [waitForPort(node)] : []),
+  ...(hasDemoPorts ? [waitForPort(node)] : []),
 ];
 
 /**
- * Returns null if the database servers on this member are connected, otherwise what is missing. A voter has the cluster
- * database, and a member with the service `central` has OVN's databases.
+ * Returns null if the database servers on this member are connected, otherwise what is missing. A voter has a replica
+ * of `cluster`, MicroOVN's own database. A member with the service `central` has replicas of NB and SB.
  */
 function describeMissingServers(view: LabView, node: string): string | null {
   const isVoter = listMembersWithRole(view, 'voter').includes(node);
@@ -77,16 +79,14 @@ function describeMissingServers(view: LabView, node: string): string | null {
 function describeMissingMembers(view: LabView, nodes: readonly string[]): string | null {
   const membershipProblem = checkMembership(view, nodes);
   if (membershipProblem !== null) return membershipProblem;
-  const pending = view.members.filter(({ role }) => role === 'PENDING').map(({ name }) => name);
-  if (pending.length > 0) return `PENDING: ${pending.join(', ')}`;
+  const pendingMembers = view.members.filter(({ role }) => role === 'PENDING').map(({ name }) => name);
+  if (pendingMembers.length > 0) return `PENDING: ${pendingMembers.join(', ')}`;
   const expectedVoters = nodes.length >= 3 ? 3 : 1;
   const expectedStandbys = Math.min(Math.max(nodes.length - 3, 0), 3);
-  const counts = {
-    voter: listMembersWithRole(view, 'voter').length,
-    'stand-by': listMembersWithRole(view, 'stand-by').length,
-  };
-  if (counts.voter !== expectedVoters) return `${counts.voter} of ${expectedVoters} voters`;
-  if (counts['stand-by'] !== expectedStandbys) return `${counts['stand-by']} of ${expectedStandbys} stand-bys`;
+  const voterCount = listMembersWithRole(view, 'voter').length;
+  const standbyCount = listMembersWithRole(view, 'stand-by').length;
+  if (voterCount !== expectedVoters) return `${voterCount} of ${expectedVoters} voters`;
+  if (standbyCount !== expectedStandbys) return `${standbyCount} of ${expectedStandbys} stand-bys`;
   return checkMemberStatuses(view, 'ONLINE');
 }
 

@@ -36,25 +36,26 @@ import { getMajority } from '../../../../shared/verdict/votes.ts';
  */
 export function planOvnRaftAddNode(lab: OvnLab & { readonly node: string }): readonly Step[] {
   const { request, subnets, image, node } = lab;
-  const { transport, demo } = readOvnRaftSettings(request);
+  const { transport, demo: hasDemoPorts } = readOvnRaftSettings(request);
   const view = requireView(lab);
   const labNode = getNodeAddresses(node, subnets);
   const otherNodes = listRunningNodes(lab, subnets).filter((other) => other.node !== node);
   const existingServers = listServerNodes(lab, subnets).filter((other) => other.node !== node);
-  const isServer = hasRaftServers(request, node);
-  const allServers = isServer ? [...existingServers, labNode] : existingServers;
+  const hasServers = hasRaftServers(request, node);
+  const allServers = hasServers ? [...existingServers, labNode] : existingServers;
   // The other nodes only need the new node's address if it has servers.
-  const nodesToUpdate = isServer ? otherNodes : [];
+  const nodesToUpdate = hasServers ? otherNodes : [];
   const createsCertificateAuthority = false;
   // The existing node that runs the commands on behalf of the cluster: the Northbound leader, if there is one.
-  const peer = (otherNodes.find((other) => other.node === findLeader(view, 'nb')) ?? requireFirst(otherNodes)).node;
-  const hasRunBefore = lab.found.nodes.some((found) => found.node === node && found.state !== 'created');
-  // A rollback normally stops the new node's servers, so that they cannot join late. If the existing servers alone are
-  // no majority of the enlarged cluster, the new servers keep running, because their votes are needed to commit their
-  // own removal.
-  const needsNewNodesVote = view.databases.map(getQuorum).some(({ voting, members }) => {
+  const adminNode = (
+    otherNodes.find((other) => other.node === findLeader(view, 'nb')) ?? requireFirstRunningNode(otherNodes)
+  ).node;
+  const hasRunBefore = lab.found.nodes.some((container) => container.node === node && container.state !== 'created');
+  // A rollback normally stops the new node's servers, so that they cannot join late. But if the existing servers alone
+  // are no majority of the enlarged cluster, the new servers must keep running, to vote for their own removal.
+  const needsNewNodesVote = view.databases.map(getQuorum).some(({ voting: voters, members }) => {
     const countOthers = (nodes: readonly string[]) => nodes.filter((one) => one !== node).length;
-    return countOthers(voting) < getMajority(countOthers(members) + 1);
+    return countOthers(voters) < getMajority(countOthers(members) + 1);
   });
   return [
     nodesStep(request, [labNode], ovnNode(request, image)),
@@ -64,33 +65,33 @@ export function planOvnRaftAddNode(lab: OvnLab & { readonly node: string }): rea
       `Join ${node}`,
       [
         buildRaftMemberChain(request, labNode, allServers, view, hasRunBefore),
-        ...nodesToUpdate.map((other) => updateAddresses(other, allServers, transport)),
+        ...nodesToUpdate.map((other) => buildAddressUpdateCommands(other, allServers, transport)),
       ],
       {
         timeout: 30_000,
         undo: [
           on(node, 'sv', 'down', ...raftServices.clients, ...(needsNewNodesVote ? [] : raftServices.servers)),
-          ...(isServer ? raftDatabases : []).flatMap((database) =>
-            buildKickCommands(peer, database, [formatRaftAddress(database, labNode, transport)]),
+          ...(hasServers ? raftDatabases : []).flatMap((database) =>
+            buildKickCommands(adminNode, database, [formatRaftAddress(database, labNode, transport)]),
           ),
           ...nodesToUpdate.map((other) => buildSetRemotesCommand(other, existingServers, transport)),
-          ...buildChassisCleanupCommands(peer, node, demo),
+          ...buildChassisCleanupCommands(adminNode, node, hasDemoPorts),
         ],
       },
     ),
-    ...(demo
+    ...(hasDemoPorts
       ? [
           commandsStep(
             `demo:${node}`,
             `Connect the workload port of ${node}`,
-            [[on(peer, 'ovn-nbctl', '--timeout=20', ...buildDemoSwitchArgs([labNode]))]],
+            [[on(adminNode, 'ovn-nbctl', '--timeout=20', ...buildDemoSwitchArgs([labNode]))]],
             { timeout: 30_000, isTemporaryRefusal: hasNoLeader },
           ),
         ]
       : []),
     chassisOptionsStep(lab, node),
     ovnRaftHealthStep(request, [labNode]),
-    joinedPacketStep(labNode, getNodeAddresses(peer, subnets)),
+    joinedPacketStep(labNode, getNodeAddresses(adminNode, subnets)),
   ];
 }
 
@@ -101,8 +102,8 @@ export function planOvnRaftAddNode(lab: OvnLab & { readonly node: string }): rea
  */
 export function planOvnRaftRemoveNode(lab: OvnLab & RemovalRequest): readonly Step[] {
   const { request, subnets, node } = lab;
-  const force = needsForcedRemoval(lab);
-  const { transport, demo } = readOvnRaftSettings(request);
+  const isForced = needsForcedRemoval(lab);
+  const { transport, demo: hasDemoPorts } = readOvnRaftSettings(request);
   const view = requireView(lab);
   refuseQuorumLoss(view, node, ['nb', 'sb']);
   if (transport === 'ssl' && node === certificateAuthorityNode) {
@@ -115,10 +116,11 @@ export function planOvnRaftRemoveNode(lab: OvnLab & RemovalRequest): readonly St
   const otherNodes = runningNodes.filter((other) => other.node !== node);
   const remainingServers = listServerNodes(lab, subnets).filter((other) => other.node !== node);
   const isRunning = runningNodes.some((other) => other.node === node);
-  const leavesByItself = !force && isRunning;
+  const leavesByItself = !isForced && isRunning;
   // The remaining node that runs the commands on behalf of the cluster: the Northbound leader, if possible.
-  const peer = otherNodes.find((other) => other.node === findLeader(view, 'nb'))?.node ?? requireFirst(otherNodes).node;
-  const removeStep: Step = {
+  const adminNode =
+    otherNodes.find((other) => other.node === findLeader(view, 'nb'))?.node ?? requireFirstRunningNode(otherNodes).node;
+  const removeContainerStep: Step = {
     kind: 'remove-nodes',
     id: `remove:${node}`,
     title: `Remove ${node}`,
@@ -132,49 +134,46 @@ export function planOvnRaftRemoveNode(lab: OvnLab & RemovalRequest): readonly St
       commandsStep(
         `forget:${node}`,
         `Delete the chassis of ${node}`,
-        [[...stopCommands, ...buildChassisCleanupCommands(peer, node, demo)]],
+        [[...stopCommands, ...buildChassisCleanupCommands(adminNode, node, hasDemoPorts)]],
         {
           isTemporaryRefusal: hasNoLeader,
         },
       ),
-      removeStep,
-      removedStep(filterServerNodes(request, otherNodes), node),
+      removeContainerStep,
+      waitForRemovalStep(filterServerNodes(request, otherNodes), node),
     ];
   }
   return [
-    leavesByItself ? leaveStep(peer, node, view) : kickStep(peer, node, view),
-    ...(force && isRunning ? [killChassisStep(node)] : []),
+    leavesByItself ? leaveStep(adminNode, node, view) : kickStep(adminNode, node, view),
+    ...(isForced && isRunning ? [killChassisStep(node)] : []),
     commandsStep(
       `forget:${node}`,
       `Remove ${node} from the settings of the others`,
       [
         ...otherNodes
-          .filter((other) => other.node !== peer)
-          .map((other) => updateAddresses(other, remainingServers, transport)),
+          .filter((other) => other.node !== adminNode)
+          .map((other) => buildAddressUpdateCommands(other, remainingServers, transport)),
         [
-          ...updateAddresses(getNodeAddresses(peer, subnets), remainingServers, transport),
-          ...buildChassisCleanupCommands(peer, node, demo),
+          ...buildAddressUpdateCommands(getNodeAddresses(adminNode, subnets), remainingServers, transport),
+          ...buildChassisCleanupCommands(adminNode, node, hasDemoPorts),
         ],
       ],
       { timeout: 30_000, isTemporaryRefusal: hasNoLeader },
     ),
-    removeStep,
-    removedStep(filterServerNodes(request, otherNodes), node),
+    removeContainerStep,
+    waitForRemovalStep(filterServerNodes(request, otherNodes), node),
   ];
 }
 
 /**
- * Returns a step in which a node leaves both databases. A database may still list an `old` server of this node, which
- * the present server has replaced. An old server cannot leave by itself, so `peer` kicks it. A database that lists only
- * old servers of the node has none that could leave.
+ * Returns a step in which a node leaves both databases. A database may still list an old server of this node, which the
+ * present server has replaced. An old server cannot leave by itself, so `adminNode` kicks it.
  */
-function leaveStep(peer: string, node: string, view: LabView): Step {
-  const joinedDatabases = raftDatabases.filter((database) => {
-    const [listedServers, replacedServers] = [
-      listServerIds(view, database, node, 'all'),
-      listServerIds(view, database, node, 'old'),
-    ];
-    return listedServers.length > replacedServers.length;
+function leaveStep(adminNode: string, node: string, view: LabView): Step {
+  const databasesWithPresentServer = raftDatabases.filter((database) => {
+    const listedServers = listServerIds(view, database, node, 'all');
+    const oldServers = listServerIds(view, database, node, 'old');
+    return listedServers.length > oldServers.length;
   });
   return commandsStep(
     `leave:${node}`,
@@ -183,12 +182,12 @@ function leaveStep(peer: string, node: string, view: LabView): Step {
       [
         on(node, 'sv', 'down', ...raftServices.clients),
         ...raftDatabases.flatMap((database) =>
-          buildKickCommands(peer, database, listServerIds(view, database, node, 'old')),
+          buildKickCommands(adminNode, database, listServerIds(view, database, node, 'old')),
         ),
-        ...joinedDatabases.map((database) =>
+        ...databasesWithPresentServer.map((database) =>
           on(node, 'ovs-appctl', '-t', getRaftControlSocket(database), 'cluster/leave', database.name),
         ),
-        ...joinedDatabases.map((database) =>
+        ...databasesWithPresentServer.map((database) =>
           on(node, 'ovsdb-client', '--timeout=20', 'wait', getRaftClientSocket(database), database.name, 'removed'),
         ),
       ],
@@ -197,14 +196,16 @@ function leaveStep(peer: string, node: string, view: LabView): Step {
   );
 }
 
-/** Returns a step in which `peer` removes all servers of `node` from both databases, without the help of `node`. */
-function kickStep(peer: string, node: string, view: LabView): Step {
+/**
+ * Returns a step in which `adminNode` removes all servers of `node` from both databases, without the help of `node`.
+ */
+function kickStep(adminNode: string, node: string, view: LabView): Step {
   return commandsStep(
     `kick:${node}`,
     `Remove ${node} from both databases`,
     [
       raftDatabases.flatMap((database) =>
-        buildKickCommands(peer, database, listServerIds(view, database, node, 'all')),
+        buildKickCommands(adminNode, database, listServerIds(view, database, node, 'all')),
       ),
     ],
     { timeout: 30_000 },
@@ -231,20 +232,20 @@ function listServerIds(
  * @param servers server ids, or addresses if each belongs to only one server
  */
 function buildKickCommands(
-  peer: string,
+  adminNode: string,
   database: RaftOvnDatabase,
   servers: readonly string[],
 ): readonly NodeCommand[] {
   return servers.map((server) =>
-    on(peer, 'ovs-appctl', '-t', getRaftControlSocket(database), 'cluster/kick', database.name, server),
+    on(adminNode, 'ovs-appctl', '-t', getRaftControlSocket(database), 'cluster/kick', database.name, server),
   );
 }
 
 /**
- * Builds the commands that set the addresses of all servers on a node, and restart its ovn-northd, which only reads
- * them when it starts.
+ * Builds the commands that give a node the addresses of all servers, and restart its ovn-northd, which only reads them
+ * when it starts.
  */
-function updateAddresses(
+function buildAddressUpdateCommands(
   labNode: OvnNodeAddresses,
   servers: readonly OvnNodeAddresses[],
   transport: OvsdbTransport,
@@ -260,11 +261,17 @@ export function buildSetRemotesCommand(
   return on(labNode.node, 'ovs-vsctl', 'set', 'open_vswitch', '.', ...remoteSettings(servers, transport));
 }
 
-/** Builds the commands that delete a node's chassis and, with `demo`, its workload port. They run on `peer`. */
-export function buildChassisCleanupCommands(peer: string, node: string, demo: boolean): readonly NodeCommand[] {
+/** Builds the commands that delete a node's chassis and any demo workload port. They run on `adminNode`. */
+export function buildChassisCleanupCommands(
+  adminNode: string,
+  node: string,
+  hasDemoPorts: boolean,
+): readonly NodeCommand[] {
   return [
-    on(peer, 'ovn-sbctl', '--timeout=20', '--if-exists', 'chassis-del', node),
-    ...(demo ? [on(peer, 'ovn-nbctl', '--timeout=20', '--if-exists', 'lsp-del', getDemoPortName(node))] : []),
+    on(adminNode, 'ovn-sbctl', '--timeout=20', '--if-exists', 'chassis-del', node),
+    ...(hasDemoPorts
+      ? [on(adminNode, 'ovn-nbctl', '--timeout=20', '--if-exists', 'lsp-del', getDemoPortName(node))]
+      : []),
   ];
 }
 
@@ -272,7 +279,7 @@ export function buildChassisCleanupCommands(peer: string, node: string, demo: bo
  * Returns a step that waits until no database lists `node`. Its `script` shows the user an equivalent wait on the other
  * servers.
  */
-function removedStep(otherNodes: readonly OvnNodeAddresses[], node: string): Step {
+function waitForRemovalStep(otherNodes: readonly OvnNodeAddresses[], node: string): Step {
   const names = otherNodes.map((other) => other.node);
   return {
     kind: 'wait',
@@ -304,7 +311,7 @@ function findLeader(view: LabView, id: string): string | null {
   return database === undefined ? null : getQuorum(database).leader;
 }
 
-function requireFirst(labNodes: readonly OvnNodeAddresses[]): OvnNodeAddresses {
+function requireFirstRunningNode(labNodes: readonly OvnNodeAddresses[]): OvnNodeAddresses {
   const [first] = labNodes;
   if (first === undefined) throw new LabError('node/not-running', 'No other node is running.');
   return first;

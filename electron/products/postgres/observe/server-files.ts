@@ -23,33 +23,37 @@ async function readText(sockets: NodeSockets, path: string): Promise<string | nu
 /** Whether PostgreSQL's data directory has this file, or null if it cannot be read. */
 export async function hasDataFile(sockets: NodeSockets, file: string): Promise<boolean | null> {
   const text = await readText(sockets, `${postgresDataFolder}/${file}`);
-  return text === undefined ? null : text !== null;
+  const isUnreadable = text === undefined;
+  return isUnreadable ? null : text !== null;
 }
 
 /** Whether a server would start as a primary, according to its files. Null if they cannot be read. */
 export async function isPrimaryByFiles(sockets: NodeSockets): Promise<boolean | null> {
-  // Check both files, because `pg_basebackup` writes `backup_label` first and `standby.signal` last.
+  // A standby has one of these files from the start of its cloning: `pg_basebackup` writes `backup_label` first, and
+  // `standby.signal` last.
   const hasStandbyFiles = await Promise.all([
     hasDataFile(sockets, 'standby.signal'),
     hasDataFile(sockets, 'backup_label'),
   ]);
   if (hasStandbyFiles.includes(true)) return false;
-  return hasStandbyFiles.includes(null) ? null : true;
+  const isAnyUnreadable = hasStandbyFiles.includes(null);
+  return isAnyUnreadable ? null : true;
 }
 
 /**
- * Finds the running server and its socket through `postmaster.pid`, whose lines are the process ID, the data directory,
- * the start time, the port and the socket directory (`pidfile.h` of PostgreSQL 17). Returns null if no server is
- * running.
+ * Finds the running server through `postmaster.pid`, or returns null if none is running. The file's lines are the
+ * process ID, the data directory, the start time, the port and the socket directory (`pidfile.h` of PostgreSQL 17).
+ * `socket` is null if the file names no socket directory.
  */
 export async function findRunningServer(sockets: NodeSockets): Promise<{ readonly socket: string | null } | null> {
-  const [pid = '', , , port = '', folder = ''] =
-    (await readText(sockets, `${postgresDataFolder}/postmaster.pid`))?.split('\n') ?? [];
+  const pidFile = await readText(sockets, `${postgresDataFolder}/postmaster.pid`);
+  const [pid = '', , , port = '', socketFolder = ''] = pidFile?.split('\n') ?? [];
   if (!/^\d+$/.test(pid)) return null;
-  // The file can be left over from a crash. A live server has e.g. `42 (postgres) S …`, where `Z` would be a zombie.
+  // The file can be left over from a crash, so check the process. Its status reads `42 (postgres) S …`, with `Z` in
+  // place of `S` for a zombie.
   const processStatus = (await readText(sockets, `/proc/${pid}/stat`)) ?? '';
   if (!/^\d+ \(postgres\) [^Z]/.test(processStatus)) return null;
-  return { socket: folder.startsWith('/') ? `${folder}/.s.PGSQL.${port}` : null };
+  return { socket: socketFolder.startsWith('/') ? `${socketFolder}/.s.PGSQL.${port}` : null };
 }
 
 /** A disk that has too little free space for a PostgreSQL server. */
@@ -59,8 +63,8 @@ export interface LowDisk {
 }
 
 /**
- * The free space that a server needs. A table grows by pages of 8 KiB, and the write-ahead log by files of 16 MiB. A
- * promotion needs such a file at once.
+ * The free space that a server needs. A table grows by pages of 8 KiB, and the write-ahead log (WAL) by files of 16
+ * MiB. A promotion needs a new WAL file at once.
  */
 const minFreeBytes = { data: 64 * 1024, log: 16 * 1024 * 1024 };
 

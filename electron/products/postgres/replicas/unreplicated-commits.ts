@@ -17,37 +17,40 @@ import { listWalSegments, type LiveWalState } from './read-wal-state.ts';
 export async function describeUnreplicatedCommits(
   operator: Operator,
   replica: WalState,
-  other: LiveWalState,
+  otherReplica: LiveWalState,
 ): Promise<string | null> {
-  const fork = await findFork(operator, replica, other);
-  if (fork === null) return `${replica.node} has another database than ${other.node}, with nothing in common`;
+  const fork = await findFork(operator, replica, otherReplica);
+  if (fork === null) return `${replica.node} has another database than ${otherReplica.node}, with nothing in common`;
   if (endsBeforeFork(replica, fork)) return null;
   const segments = await listWalSegments(operator, replica);
-  let commits = 0;
+  let commitCount = 0;
   let isWalIncomplete = fork.mayBeTwin === true;
-  for (const [index, { number, begin }] of replica.history.entries()) {
-    // Count the commits in the part of this timeline that lies after the fork, between `from` and `to`.
+  for (const [index, { number: timelineId, begin: timelineStart }] of replica.history.entries()) {
+    // Only the part of this timeline that lies after the fork counts.
     const timelineEnd = replica.history[index + 1]?.begin;
-    const from = index === fork.index ? fork.position : begin;
-    if (index < fork.index || timelineEnd === from) continue;
-    const timelineSegments = segments.filter(({ timeline }) => timeline === number);
-    const [oldest, newest] = [timelineSegments[0], timelineSegments.at(-1)];
+    const rangeStart = index === fork.index ? fork.position : timelineStart;
+    if (index < fork.index || timelineEnd === rangeStart) continue;
+    const timelineSegments = segments.filter(({ timeline }) => timeline === timelineId);
+    const [oldestSegment, newestSegment] = [timelineSegments[0], timelineSegments.at(-1)];
     // The server has already removed some of the segments (WAL files) after the fork.
-    if (oldest === undefined || oldest.begin > from) isWalIncomplete = true;
-    if (oldest === undefined || newest === undefined) continue;
-    const to = timelineEnd ?? newest.begin + replica.segmentBytes;
-    if (to <= from) continue;
-    // Count from the start of a segment, and subtract the commits before `from`. That position can be within a commit
-    // record, which pg_waldump would skip if it started there.
-    const start = timelineSegments.findLast((segment) => segment.begin < from)?.begin ?? oldest.begin;
-    const countUpTo = (end: bigint) => countCommits(operator, { node: replica.node, timeline: number, start, end });
-    const commitsBeforeTo = start < to ? await countUpTo(to) : 0;
-    const commitsBeforeFrom = commitsBeforeTo > 0 && start < from ? await countUpTo(from) : 0;
-    commits += commitsBeforeTo - commitsBeforeFrom;
+    if (oldestSegment === undefined || oldestSegment.begin > rangeStart) isWalIncomplete = true;
+    if (oldestSegment === undefined || newestSegment === undefined) continue;
+    const rangeEnd = timelineEnd ?? newestSegment.begin + replica.segmentBytes;
+    if (rangeEnd <= rangeStart) continue;
+    // Count from the start of a segment, and subtract the commits before `rangeStart`. That position can be within a
+    // commit record, which pg_waldump would skip if it started there.
+    const segmentStart =
+      timelineSegments.findLast((segment) => segment.begin < rangeStart)?.begin ?? oldestSegment.begin;
+    const countUpTo = (end: bigint) =>
+      countCommits(operator, { node: replica.node, timeline: timelineId, start: segmentStart, end });
+    const commitsBeforeRangeEnd = segmentStart < rangeEnd ? await countUpTo(rangeEnd) : 0;
+    const commitsBeforeRangeStart =
+      commitsBeforeRangeEnd > 0 && segmentStart < rangeStart ? await countUpTo(rangeStart) : 0;
+    commitCount += commitsBeforeRangeEnd - commitsBeforeRangeStart;
   }
-  const lacksClause = `that ${other.node} lacks`;
-  if (commits > 0)
-    return `${replica.node} has ${isWalIncomplete ? 'at least ' : ''}${commits} committed ${plural(commits, 'transaction', 'transactions')} ${lacksClause}`;
+  const lacksClause = `that ${otherReplica.node} lacks`;
+  if (commitCount > 0)
+    return `${replica.node} has ${isWalIncomplete ? 'at least ' : ''}${commitCount} committed ${plural(commitCount, 'transaction', 'transactions')} ${lacksClause}`;
   return isWalIncomplete
     ? `${replica.node} may have transactions ${lacksClause}: its write-ahead log since they separated is gone`
     : null;
@@ -67,13 +70,17 @@ interface WalRange {
 export const endOfWalError = /error in WAL record at|could not find a valid record after/;
 
 async function countCommits(operator: Operator, { node, timeline, start, end }: WalRange): Promise<number> {
-  const range = [`--timeline=${timeline}`, `--start=${formatWalPosition(start)}`, `--end=${formatWalPosition(end)}`];
+  const rangeOptions = [
+    `--timeline=${timeline}`,
+    `--start=${formatWalPosition(start)}`,
+    `--end=${formatWalPosition(end)}`,
+  ];
   const { exitCode, stdout, stderr } = await operator.attempt(
     asPostgres(
       node,
       `${postgresBinFolder}/pg_waldump`,
       `--path=${walFolder}`,
-      ...range,
+      ...rangeOptions,
       '--rmgr=Transaction',
       '--stats=record',
     ),

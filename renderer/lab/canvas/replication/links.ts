@@ -16,11 +16,11 @@ export interface ReplicationStream {
   readonly replica: Replica;
   readonly sync: ReplicaSync;
   readonly state: StreamState;
-  /** Why the stream is not up. May be empty. */
+  /** Why the stream is not up. Empty if it is up, or if no reason is known. */
   readonly why: string;
 }
 
-/** The ends of an arrow. `from` is null if no other node is the source. */
+/** The nodes at the ends of an arrow. `from` is null if the source is unknown, or is not another node of the lab. */
 export interface ReplicationEnds {
   readonly from: string | null;
   readonly to: string;
@@ -38,28 +38,27 @@ export interface ReplicationLink extends ReplicationEnds {
   readonly synchronous: boolean;
   /** Whether the link is up, but its replica is paused or impaired. */
   readonly isDegraded: boolean;
-  /** The two lines of its label, e.g. `async` and `48 kB behind`. The second may be empty. */
+  /** The two lines of the arrow's label, e.g. `async` and `48 kB behind`. The second may be empty. */
   readonly head: string;
   readonly detail: string;
-  /** Accessible name. */
+  /** The accessible name of the arrow. */
   readonly label: string;
 }
 
 /**
- * Lists the replication links of a view: which node replicates from which, in all databases with a primary and
- * standbys. An unresponsive replica keeps its last known source.
- * It first groups the streams by their two ends, and then describes each group by its worst stream. A replica's `sync`
- * says where it replicates from.
+ * Lists which node replicates from which, in all databases with a primary and standbys. An unresponsive replica keeps
+ * its last known source.
  */
 export function listReplicationLinks(view: LabView): readonly ReplicationLink[] {
   const databases = view.databases.filter((database) => !hasVotes(database));
+  const isLabNode = (node: string | null) => view.nodes.some(({ name }) => name === node);
   const streamGroups = new Map<string, ReplicationEnds & { readonly streams: ReplicationStream[] }>();
   for (const database of databases) {
     for (const replica of database.replicas) {
       const { sync, node: to } = replica;
-      if (sync === undefined || replica.kind === 'none' || !view.nodes.some(({ name }) => name === to)) continue;
+      if (sync === undefined || replica.kind === 'none' || !isLabNode(to)) continue;
       const source = findSourceNode(sync, database, view);
-      const from = source === to || !view.nodes.some(({ name }) => name === source) ? null : source;
+      const from = source === to || !isLabNode(source) ? null : source;
       const key = words.ends(from, to);
       const streams = streamGroups.get(key)?.streams ?? [];
       streamGroups.set(key, {
@@ -73,15 +72,15 @@ export function listReplicationLinks(view: LabView): readonly ReplicationLink[] 
     const [worstStream] = streams.toSorted((a, b) => getSeverity(b) - getSeverity(a));
     if (worstStream === undefined) return [];
     const { state } = worstStream;
-    const [head, worstDetail] = getLabelLines(worstStream);
+    const [title, worstDetail] = getLabelLines(worstStream);
     // Name the database if the label is not true for all of them.
-    const appliesToAll =
+    const appliesToAllDatabases =
       streams.length === databases.length &&
-      streams.every((one) => getLabelLines(one).join() === [head, worstDetail].join());
-    const detail = appliesToAll
+      streams.every((one) => getLabelLines(one).join() === [title, worstDetail].join());
+    const detail = appliesToAllDatabases
       ? worstDetail
       : [worstStream.database.short, worstDetail].filter((part) => part !== '').join(': ');
-    const description = [head, detail, worstStream.why].filter((part) => part !== '').join(', ');
+    const description = [title, detail, worstStream.why].filter((part) => part !== '').join(', ');
     const synchronous = state === 'up' && worstStream.sync.synchronous === true;
     const isDegraded = state === 'up' && isPausedOrImpaired(worstStream);
     return [
@@ -93,7 +92,7 @@ export function listReplicationLinks(view: LabView): readonly ReplicationLink[] 
         state,
         synchronous,
         isDegraded,
-        head,
+        head: title,
         detail,
         label: words.spoken(from, to, description),
       },
@@ -106,29 +105,27 @@ export function listReplicationLinks(view: LabView): readonly ReplicationLink[] 
  * IP address, which stands for the node that holds it, or that of a load balancer, which stands for the primary.
  */
 function findSourceNode(
-  { node, from, connected }: ReplicaSync,
+  { node: reportedSource, from: sourceAddress, connected }: ReplicaSync,
   { replicas }: DatabaseView,
   view: LabView,
 ): string | null {
-  if (replicas.some((one) => one.node === node)) return node;
-  // `from` is the source's address as the product prints it, e.g. `tcp:172.28.31.100:6641`.
-  const addressParts = from.split(':');
+  if (replicas.some(({ node }) => node === reportedSource)) return reportedSource;
+  // The product prints the address as e.g. `tcp:172.28.31.100:6641`.
+  const addressParts = sourceAddress.split(':');
   const virtualIp = listMovingAddresses(view).find(({ address }) => addressParts.includes(address));
-  const isLoadBalancer = view.nodes.some(
-    ({ entry, addresses }) => entry === true && addresses.some(({ address }) => addressParts.includes(address)),
+  const isLoadBalancerAddress = view.nodes.some(
+    ({ entry: isEntryPoint, addresses }) =>
+      isEntryPoint === true && addresses.some(({ address }) => addressParts.includes(address)),
   );
   const primaries = replicas.filter(({ answers, leads, cut }) => answers && leads === true && cut !== true);
-  // While the failover manager does not report where a virtual IP address is, a standby that is connected to that
-  // address is taken to replicate from the primary.
-  const leadsToPrimary = virtualIp === undefined ? isLoadBalancer : !virtualIp.isKnown && connected === true;
-  const nodes = leadsToPrimary ? primaries.map((one) => one.node) : (virtualIp?.nodes ?? []);
-  return nodes.length === 1 ? (nodes[0] ?? null) : null;
+  // If the failover manager does not report which node holds the virtual IP address, a connected standby is assumed to
+  // replicate from the primary.
+  const isSourcePrimary = virtualIp === undefined ? isLoadBalancerAddress : !virtualIp.isKnown && connected === true;
+  const candidates = isSourcePrimary ? primaries.map(({ node }) => node) : (virtualIp?.nodes ?? []);
+  return candidates.length === 1 ? (candidates[0] ?? null) : null;
 }
 
-/**
- * Returns whether a replica's stream works. A replica that is out of sync but still connected to its source gets the
- * state `ignored`.
- */
+/** Returns the state of a replica's stream, and the reason if it is not up. */
 function getStreamState(replica: Replica, { replicas }: DatabaseView): Pick<ReplicationStream, 'state' | 'why'> {
   const { kind, node, sync } = replica;
   if (kind === 'gone' || kind === 'stopped') return { state: 'down', why: words.ended(node) };
@@ -160,16 +157,17 @@ function getSeverity(stream: ReplicationStream): number {
 }
 
 /** Returns the two lines of a stream's label. The mode and the lag are only current while the stream is up. */
-function getLabelLines({ state, sync, replica }: ReplicationStream): readonly [head: string, detail: string] {
+function getLabelLines({ state, sync, replica }: ReplicationStream): readonly [title: string, detail: string] {
   if (state !== 'up') return [words.states[state], sync.mode === undefined ? '' : words.was(sync.mode)];
-  const head = sync.mode ?? words.states.up;
-  if (replica.impaired !== undefined) return [head, words.impaired[replica.impaired.cause]];
-  if (sync.paused === true) return [head, labWords.sync.replayPaused];
-  const { lag, behind } = sync;
-  // PostgreSQL reports `lag`, in bytes. Other databases report `behind`, a number of rows.
-  const lagAmount = lag === undefined ? behind : lag?.bytes;
-  if (lagAmount === 0) return [head, words.noLag];
+  const title = sync.mode ?? words.states.up;
+  if (replica.impaired !== undefined) return [title, words.impaired[replica.impaired.cause]];
+  if (sync.paused === true) return [title, labWords.sync.replayPaused];
+  const { lag, behind: rowsBehind } = sync;
+  // PostgreSQL reports its lag in bytes, and other databases in rows.
+  const lagAmount = lag === undefined ? rowsBehind : lag?.bytes;
+  if (lagAmount === 0) return [title, words.noLag];
   // Omit the lag in seconds, which the side panel shows.
-  const amount = formatReplicationLag(lag ? { ...sync, lag: { ...lag, seconds: null } } : sync);
-  return [head, amount === null ? '' : words.behind(amount)];
+  const syncWithoutSeconds = lag ? { ...sync, lag: { ...lag, seconds: null } } : sync;
+  const lagText = formatReplicationLag(syncWithoutSeconds);
+  return [title, lagText === null ? '' : words.behind(lagText)];
 }

@@ -22,7 +22,7 @@
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
   <pre role="region" aria-label={words.outputTitle} tabindex="0">{simulation.output}</pre>
   {#snippet actions()}
-    <CopyButton text={simulation.output} name={words.copyOutput} labelled small={false} />
+    <CopyButton text={simulation.output} name={words.copyOutput} showsLabel small={false} />
     <Button onclick={onClose}>{pageWords.common.close}</Button>
   {/snippet}
 </Dialog>

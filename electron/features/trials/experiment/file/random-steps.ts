@@ -9,8 +9,8 @@ export interface RandomFaultTargets {
 }
 
 /**
- * Generates the schedule of a random experiment: one fault after another, each followed by a failover and a recovery.
- * The random numbers are hashes of the seed, so the same input gives the same steps on every machine.
+ * Generates the schedule of a random experiment: one fault after another, each followed by a wait for a failover, and a
+ * recovery. The random numbers are hashes of the seed, so the same input gives the same steps on every machine.
  */
 export function generateRandomSteps(
   seed: number,
@@ -31,40 +31,46 @@ export function generateRandomSteps(
   });
   // Target the leader half of the time, because its faults reveal the most.
   const pickTarget = () => [randomBelow(2) === 0 ? 'leader' : pickRandom(nodes)];
-  // Each fault has a generator: a function that draws the fault's node or amounts, and returns its step.
-  // A ring involves all members, so it has no node. `sizes` is only for partitions with explicit sides.
-  const partitionWithShape = (name: 'isolate' | 'one-way' | 'bridge' | 'ring') => (): ScheduleStep => ({
+  // A fault generator draws the node or the amounts of a fault, and returns its step.
+  const partitionGenerator = (shape: 'isolate' | 'one-way' | 'bridge' | 'ring') => (): ScheduleStep => ({
     kind: 'partition',
-    shape: name,
+    shape: shape,
+    // Only partitions with explicit sides have sizes.
     sizes: [],
-    nodes: name === 'ring' ? [] : pickTarget(),
+    // A ring involves all members, so it has no target.
+    nodes: shape === 'ring' ? [] : pickTarget(),
   });
-  const nodeFault = (action: 'kill' | 'pause') => (): ScheduleStep => ({ kind: 'node', action, nodes: pickTarget() });
-  const badLinks = (): ScheduleStep => ({
+  const nodeFaultGenerator = (action: 'kill' | 'pause') => (): ScheduleStep => ({
+    kind: 'node',
+    action,
+    nodes: pickTarget(),
+  });
+  const linkFaultGenerator = (): ScheduleStep => ({
     kind: 'link',
     fault: { delayMs: pickRandom([20, 50, 200]), loss: pickRandom([0, 5, 20]) },
     oneWay: false,
     nodes: [],
   });
-  const ifEnoughMembers = (members: number, ...generators: (() => ScheduleStep)[]) =>
-    nodes.length >= members ? generators : [];
+  const ifEnoughMembers = (minMembers: number, ...generators: (() => ScheduleStep)[]) =>
+    nodes.length >= minMembers ? generators : [];
   // `isolate` is listed twice, so that it is drawn twice as often.
   const faultGenerators = [
-    nodeFault('kill'),
-    ...(canPause ? [nodeFault('pause')] : []),
+    nodeFaultGenerator('kill'),
+    ...(canPause ? [nodeFaultGenerator('pause')] : []),
     ...ifEnoughMembers(
       2,
-      partitionWithShape('isolate'),
-      partitionWithShape('isolate'),
-      partitionWithShape('one-way'),
-      badLinks,
+      partitionGenerator('isolate'),
+      partitionGenerator('isolate'),
+      partitionGenerator('one-way'),
+      linkFaultGenerator,
     ),
-    ...ifEnoughMembers(3, partitionWithShape('bridge')),
-    ...ifEnoughMembers(4, partitionWithShape('ring')),
+    ...ifEnoughMembers(3, partitionGenerator('bridge')),
+    ...ifEnoughMembers(4, partitionGenerator('ring')),
   ];
   const rounds = Array.from({ length: faultCount }, (): readonly ScheduleStep[] => [
     pickRandom(faultGenerators)(),
     randomWait(2, 4),
+    // This step lets another node take over if the leader is lost.
     { kind: 'failover', nodes: [] },
     randomWait(2, 5),
     { kind: 'recover', nodes: [] },

@@ -14,7 +14,9 @@ import { toWireError } from '../../../../../shared/errors.ts';
 
 /** How long ovs-vswitchd may take to respond. */
 const responseTimeoutMs = 3000;
-const empty = Buffer.alloc(0);
+const emptyBuffer = Buffer.alloc(0);
+/** A range of EtherTypes that no protocol uses: 0xf000 to 0xfeff. */
+const unassignedEtherTypes = { first: 0xf000, count: 0xf00 };
 
 /** The operations on an Open vSwitch bridge that the tunnel probe needs. Neither call rejects. */
 export interface ProbeBridge {
@@ -29,46 +31,49 @@ export interface ProbeBridge {
  * reopens it. Each call ends with a barrier: a request that the bridge only answers after all earlier ones.
  */
 export class BridgeLink implements ProbeBridge {
-  /** The outcome of the last call. `absent`: nothing listens on the socket. `silent`: no response in time. */
+  /**
+   * The outcome of the last call. `absent`: nothing listens on the socket. `silent`: no response in time. Null before
+   * the first call, and after `close`.
+   */
   state: 'answers' | 'absent' | 'silent' | null = null;
   #stream: Duplex | null = null;
-  #nextId = 1;
-  #closed = false;
+  #nextTransactionId = 1;
+  #isClosed = false;
   /** A counter, with a random start, from which the EtherType of the next frame is derived. */
-  #etherTypeCounter = Math.floor(Math.random() * 0xf00);
+  #etherTypeCounter = Math.floor(Math.random() * unassignedEtherTypes.count);
   /** The calls that await their barrier reply, by transaction id. */
   readonly #pendingCalls = new Map<
     number,
     { readonly replies: OpenFlowMessage[]; readonly end: (answered: boolean) => void }
   >();
 
-  /** @param socket the path of the bridge's management socket */
+  /** @param socketPath the path of the bridge's management socket */
   constructor(
     private readonly sockets: NodeSockets,
-    private readonly socket: string,
+    private readonly socketPath: string,
   ) {}
 
   /** A counter that increases with every call, so that callers can tell whether the bridge was used. */
   get calls(): number {
-    return this.#nextId;
+    return this.#nextTransactionId;
   }
 
   async send(ports: readonly number[]): Promise<boolean> {
-    // A packet that matches a cached flow is counted up to half a second late. Each frame gets a different, unassigned
-    // EtherType (0xf000 to 0xfeff), so that it matches no cached flow.
-    const etherType = 0xf000 + (this.#etherTypeCounter++ % 0xf00);
+    // A packet that matches a cached flow is counted up to half a second late. Each frame gets a different EtherType,
+    // so that it matches no cached flow.
+    const etherType = unassignedEtherTypes.first + (this.#etherTypeCounter++ % unassignedEtherTypes.count);
     return (await this.#call(openFlowMessageType.packetOut, [buildPacketOut(ports, etherType)])) !== null;
   }
 
   async readReceivedCounts(ports: readonly number[]): Promise<ReadonlyMap<number, number> | null> {
     const replies = await this.#call(openFlowMessageType.multipartRequest, ports.map(buildPortStatsRequest));
     if (replies === null) return null;
-    const counters = replies.filter(({ type }) => type === openFlowMessageType.multipartReply);
-    return new Map(counters.map(({ body }) => parsePortStatsReply(body)).filter((counter) => counter !== null));
+    const statsReplies = replies.filter(({ type }) => type === openFlowMessageType.multipartReply);
+    return new Map(statsReplies.map(({ body }) => parsePortStatsReply(body)).filter((counter) => counter !== null));
   }
 
   close(): void {
-    this.#closed = true;
+    this.#isClosed = true;
     this.#disconnect(null);
   }
 
@@ -77,32 +82,32 @@ export class BridgeLink implements ProbeBridge {
    * @returns the replies, or null if the bridge did not respond
    */
   #call(type: number, bodies: readonly Buffer[]): Promise<readonly OpenFlowMessage[] | null> {
-    if (this.#closed) return Promise.resolve(null);
+    if (this.#isClosed) return Promise.resolve(null);
     const stream = (this.#stream ??= this.#open());
-    const id = this.#nextId++;
+    const id = this.#nextTransactionId++;
     return new Promise((resolve) => {
       const replies: OpenFlowMessage[] = [];
       const cancelTimer = nodeTimers.after(responseTimeoutMs * this.sockets.timeoutFactor, () =>
         this.#disconnect('silent'),
       );
-      const end = (answered: boolean) => {
+      const finish = (answered: boolean) => {
         cancelTimer();
         this.#pendingCalls.delete(id);
         resolve(answered ? replies : null);
       };
-      this.#pendingCalls.set(id, { replies, end });
-      const barrier = { type: openFlowMessageType.barrierRequest, id, body: empty };
+      this.#pendingCalls.set(id, { replies, end: finish });
+      const barrier = { type: openFlowMessageType.barrierRequest, id, body: emptyBuffer };
       stream.write(Buffer.concat([...bodies.map((body) => ({ type, id, body })), barrier].map(encodeOpenFlow)));
     });
   }
 
   /** Connects to the bridge and sends the greeting. When the stream ends or fails, all pending calls fail. */
   #open(): Duplex {
-    const stream = this.sockets.stream(this.socket);
-    let unread: Buffer = empty;
+    const stream = this.sockets.stream(this.socketPath);
+    let undecodedBytes: Buffer = emptyBuffer;
     stream.on('data', (bytes: Buffer) => {
-      const { messages, rest } = decodeOpenFlow(Buffer.concat([unread, bytes]));
-      unread = rest;
+      const { messages, rest } = decodeOpenFlow(Buffer.concat([undecodedBytes, bytes]));
+      undecodedBytes = rest;
       for (const message of messages) this.#receive(stream, message);
     });
     const onStreamEnd = (state: 'absent' | 'silent') => {
@@ -110,7 +115,7 @@ export class BridgeLink implements ProbeBridge {
     };
     stream.on('error', (error) => onStreamEnd(toWireError(error).reason === 'no-listener' ? 'absent' : 'silent'));
     stream.on('end', () => onStreamEnd('silent'));
-    stream.write(encodeOpenFlow({ type: openFlowMessageType.hello, id: 0, body: empty }));
+    stream.write(encodeOpenFlow({ type: openFlowMessageType.hello, id: 0, body: emptyBuffer }));
     return stream;
   }
 
@@ -128,6 +133,6 @@ export class BridgeLink implements ProbeBridge {
     this.state = state;
     this.#stream?.destroy();
     this.#stream = null;
-    for (const { end } of [...this.#pendingCalls.values()]) end(/* answered */ false);
+    for (const { end: finish } of [...this.#pendingCalls.values()]) finish(/* answered */ false);
   }
 }

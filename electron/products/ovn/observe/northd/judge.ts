@@ -50,86 +50,57 @@ export interface FaultyNorthd {
   readonly description: string;
 }
 
-/**
- * The health of ovn-northd across a lab. `part` describes northd as something that the Northbound needs: it lists the
- * nodes on which northd works, for the lab's headline.
- */
+/** The health of ovn-northd across a lab. */
 export interface NorthdJudgement {
+  /** northd as a dependency of the Northbound, with the nodes on which it works. The lab's headline uses this. */
   readonly part: NeededPart;
   /** The node losses after which no northd would reach a database. */
   readonly predictions: readonly FailoverPrediction[];
   readonly faultyInstances: readonly FaultyNorthd[];
-  /** The nodes of the standbys, if no standby has got the Southbound lock for a long time. Otherwise empty. */
+  /**
+   * The nodes of the standbys, if none of them has been granted the Southbound lock for a long time. Otherwise empty.
+   */
   readonly waitingNodes: readonly string[];
 }
 
 /**
  * Determines on which nodes ovn-northd works or could take over, and why it does not on the others. Only the northd
- * that holds a lock in the Southbound is active, and the others are standbys.
- * First, each instance is classed as working, faulty or undecided. Then, if only standbys work and none gets the lock,
- * northd is blocked and counts as working nowhere. Last, it predicts which node losses would leave no northd working.
- * @param isDue debounces a fault: it tells whether the fault has persisted long enough to be reported
+ * that holds a lock in the Southbound is active, and the others are standbys. If only standbys work and none gets the
+ * lock, northd counts as working nowhere.
+ * @param hasPersisted tells whether a fault has lasted long enough to be reported
  */
-export function judgeNorthd(inputs: NorthdInputs, isDue: IsDue): NorthdJudgement {
+export function judgeNorthd(inputs: NorthdInputs, hasPersisted: IsDue): NorthdJudgement {
   const { instances, databases } = inputs;
-  // While clients cannot use a database, neither can northd. That outage has its own warning, so connection faults are
-  // not reported.
-  const canConnect = databaseIds.every(
+  // While clients cannot use a database, neither can northd. That outage has its own warning, so northd's connection
+  // faults are not reported.
+  const areDatabasesUsable = databaseIds.every(
     (id) => getQuorum(databases[id]).state === 'quorum' && databases[id].outage === undefined,
   );
-  const working: NorthdFacts[] = [];
-  const faulty: FaultyNorthd[] = [];
-  // Undecided: an expected northd has not been polled yet, or has a fault that is still being debounced.
-  let isUndecided = false;
-  // Settled: both databases work, and no fault is being debounced.
-  let isSettled = canConnect;
-  for (const instance of instances) {
-    const { node, state, isExpected, hasRun } = instance;
-    const fault = state === null ? null : findFault(instance, state, inputs, canConnect);
-    if (state === null) {
-      isUndecided ||= isExpected;
-      continue;
-    }
-    if (fault === null) {
-      working.push(instance);
-      continue;
-    }
-    if (fault.kind === 'stopped' && !isExpected) continue;
-    const isBacklog = fault.kind === 'stuck';
-    // `[instance]` lists the nodes that have the fault. With `isBacklog`, the same unapplied change counts as having
-    // persisted throughout, even if an election has hidden it in between.
-    const hasPersisted = isDue(
-      `${node} ${getDebounceKey(fault)}`,
-      getDebounceKind(fault, hasRun),
-      [instance],
-      isBacklog,
-    );
-    if (hasPersisted) faulty.push({ node, fault, description: describeFault(fault, databases) });
-    else {
-      isSettled = false;
-      // northd recovers from these faults by itself, e.g. after an election, so it counts as working until they
-      // persist.
-      if (hasRun && ['disconnected', 'silent', 'stuck'].includes(fault.kind)) working.push(instance);
-      else isUndecided = true;
-    }
-  }
+  const { working, faulty, isUndecided, isDebouncingFault } = classifyInstances(
+    inputs,
+    hasPersisted,
+    areDatabasesUsable,
+  );
+
   const standbys = working.filter(({ state }) => typeof state === 'object' && state?.role === 'standby');
-  const hasNoActive = isSettled && !isUndecided && standbys.length > 0 && standbys.length === working.length;
+  const isStable = areDatabasesUsable && !isDebouncingFault && !isUndecided;
+  const hasOnlyStandbys = isStable && standbys.length > 0 && standbys.length === working.length;
+  const hasStuckInstance = faulty.some(({ fault }) => fault.kind === 'stuck');
   // An active northd that is stuck keeps the lock, so no standby can take over.
-  const isBlocked =
-    hasNoActive && (faulty.some(({ fault }) => fault.kind === 'stuck') || isDue('lock', 'stalled', standbys));
+  const isBlocked = hasOnlyStandbys && (hasStuckInstance || hasPersisted('lock', 'stalled', standbys));
   const workingNodes = isBlocked ? [] : working.map(({ node }) => node);
-  const why = describeAllFaults(faulty) || (isBlocked ? 'no ovn-northd is active' : '');
+  const faultSummary = describeAllFaults(faulty) || (isBlocked ? 'no ovn-northd is active' : '');
   const expectedCount = instances.filter(({ isExpected }) => isExpected).length;
   const canPredict = !isUndecided && workingNodes.length > 0;
   const hasSpareInstance = workingNodes.length >= 2;
-  const isWaitingForLock = isBlocked && faulty.every(({ fault }) => fault.kind !== 'stuck');
+  const isWaitingForLock = isBlocked && !hasStuckInstance;
   return {
     part: {
       name: 'northd',
       nodes: workingNodes,
-      ...(why === '' ? {} : { why }),
-      // `asking` means that the result is not known yet. Two working instances are enough to survive a loss anyway.
+      ...(faultSummary === '' ? {} : { why: faultSummary }),
+      // `asking` means that the result is not known yet. Two working instances already survive a loss, whatever the
+      // others do.
       ...(isUndecided && workingNodes.length < Math.min(2, expectedCount) ? { asking: true } : {}),
     },
     predictions: canPredict
@@ -143,6 +114,43 @@ export function judgeNorthd(inputs: NorthdInputs, isDue: IsDue): NorthdJudgement
   };
 }
 
+/** Sorts the instances into working and faulty ones. An instance that cannot be judged yet is in neither list. */
+function classifyInstances(inputs: NorthdInputs, hasPersisted: IsDue, areDatabasesUsable: boolean) {
+  const { instances, databases } = inputs;
+  const working: NorthdFacts[] = [];
+  const faulty: FaultyNorthd[] = [];
+  let isUndecided = false;
+  let isDebouncingFault = false;
+  for (const instance of instances) {
+    const { node, state, isExpected, hasRun } = instance;
+    const hasBeenPolled = state !== null;
+    if (!hasBeenPolled) {
+      isUndecided ||= isExpected;
+      continue;
+    }
+    const fault = findFault(instance, state, inputs, areDatabasesUsable);
+    if (fault === null) {
+      working.push(instance);
+      continue;
+    }
+    if (fault.kind === 'stopped' && !isExpected) continue;
+    const debounceKey = `${node} ${getDebounceKey(fault)}`;
+    const affectedNodes = [instance];
+    // The age of a backlog is remembered while an election hides that backlog.
+    const isBacklog = fault.kind === 'stuck';
+    if (hasPersisted(debounceKey, getDebounceKind(fault, hasRun), affectedNodes, isBacklog)) {
+      faulty.push({ node, fault, description: describeFault(fault, databases) });
+      continue;
+    }
+    isDebouncingFault = true;
+    // northd may recover by itself, e.g. after an election. It then counts as working until the fault has persisted.
+    const mayRecover = hasRun && ['disconnected', 'silent', 'stuck'].includes(fault.kind);
+    if (mayRecover) working.push(instance);
+    else isUndecided = true;
+  }
+  return { working, faulty, isUndecided, isDebouncingFault };
+}
+
 /**
  * Returns why one northd does not work, or null. Its connections are only judged while clients can use both databases.
  */
@@ -150,11 +158,12 @@ function findFault(
   { remoteNodes }: NorthdFacts,
   state: NorthdStatus | UnresponsiveReason,
   { databases, backlog }: NorthdInputs,
-  canConnect: boolean,
+  areDatabasesUsable: boolean,
 ): NorthdFault | null {
-  if (typeof state === 'string') return { kind: state };
+  const isUnresponsive = typeof state === 'string';
+  if (isUnresponsive) return { kind: state };
   if (state.role === 'paused') return { kind: 'paused' };
-  if (!canConnect) return null;
+  if (!areDatabasesUsable) return null;
   const isKnownToLackLeader = (id: 'nb' | 'sb') =>
     remoteNodes[id]?.includes(getQuorum(databases[id]).leader ?? '') === false;
   const misdirectedId = databaseIds.find(isKnownToLackLeader);
@@ -165,7 +174,7 @@ function findFault(
 }
 
 /**
- * Returns the key by which a fault is debounced. `failing` shares that of `stopped`, because a daemon that keeps
+ * Returns the key by which a fault is debounced. `failing` has the key of `stopped`, because a daemon that keeps
  * crashing is sometimes found stopped.
  */
 const getDebounceKey = (fault: NorthdFault) => {
@@ -174,7 +183,8 @@ const getDebounceKey = (fault: NorthdFault) => {
 };
 
 /**
- * Selects the entry of `debounceMs` (daemons/delays.ts) that says how long a fault must persist before it is reported.
+ * Selects how long a fault must persist before it is reported. Each result names a delay in `debounceMs`
+ * (daemons/delays.ts).
  */
 function getDebounceKind({ kind }: NorthdFault, hasRun: boolean): Parameters<IsDue>[1] {
   if (kind === 'paused' || kind === 'frozen') return 'certain';
@@ -241,18 +251,19 @@ function predictLockTakeovers(
   { instances, databases }: NorthdInputs,
   faulty: readonly FaultyNorthd[],
 ): readonly FailoverPrediction[] {
-  const listNodesInRole = (role: NorthdStatus['role']) =>
+  const listLockContenders = (role: NorthdStatus['role']) =>
     instances.flatMap(({ node, state }) =>
       typeof state === 'object' && state?.role === role && state.connected.sb ? node : [],
     );
-  // The nodes whose loss makes the Southbound grant the lock anew.
-  const lockRelevantNodes = new Set([listNodesInRole('active'), getQuorum(databases.sb).leader ?? []].flat());
+  const activeNodes = listLockContenders('active');
+  const southboundLeader = getQuorum(databases.sb).leader;
+  const nodesWhoseLossFreesLock = new Set(southboundLeader === null ? activeNodes : [...activeNodes, southboundLeader]);
   const isCutOffFromNorthbound = (fault: NorthdFault) => 'from' in fault && fault.from === 'nb';
   return faulty
-    .filter(({ node, fault }) => isCutOffFromNorthbound(fault) && listNodesInRole('standby').includes(node))
+    .filter(({ node, fault }) => isCutOffFromNorthbound(fault) && listLockContenders('standby').includes(node))
     .flatMap(({ node }) => {
       const fails = `ovn-northd on ${node} could become the active one, but does not reach ${databases.nb.short}`;
-      return [...lockRelevantNodes]
+      return [...nodesWhoseLossFreesLock]
         .filter((lostNode) => lostNode !== node)
         .map((lostNode) => ({ without: [lostNode], fails }));
     });
