@@ -15,8 +15,8 @@ To renew one recording, delete its file and use --missing.
 Recipes: ${recipeNames.join(', ')}`;
 
 const { flags, names } = parseScriptOptions(['missing', 'all'], usage);
-const unknown = names.find((name) => !recipeNames.includes(name));
-if (unknown !== undefined) exitWithUsage(`Unknown recipe "${unknown}".`, usage);
-if (flags.size + names.length === 0) exitWithUsage('Say what to record.', usage);
+const unknownRecipe = names.find((name) => !recipeNames.includes(name));
+if (unknownRecipe !== undefined) exitWithUsage(`Unknown recipe "${unknownRecipe}".`, usage);
+if (flags.size === 0 && names.length === 0) exitWithUsage('Say what to record.', usage);
 process.env['RECORD'] = flags.has('missing') ? 'missing' : 'all';
 await runResumable(`record-${process.env['RECORD']}`, recipeSuites(names.length > 0 ? names : recipeNames), []);

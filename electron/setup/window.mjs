@@ -1,6 +1,6 @@
 /**
- * Opens the app in Electron from a git clone. Where that cannot work, the functions return the reason as the end of a
- * sentence; null means no problem.
+ * Opens the app in Electron from a git clone. Where that cannot work, the functions return the reason as a lower-case
+ * clause, which the caller puts into a message.
  */
 import { spawn, spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, statSync } from 'node:fs';
@@ -22,10 +22,10 @@ export function electronBinary(root) {
   const overrideFolder = process.env.ELECTRON_OVERRIDE_DIST_PATH;
   // The installer writes `path.txt` last, so an interrupted download has none.
   if (!existsSync(pathFile) && !overrideFolder) return null;
-  const usualName = process.platform === 'win32' ? 'electron.exe' : 'electron';
+  const defaultBinaryName = process.platform === 'win32' ? 'electron.exe' : 'electron';
   const binary = join(
     overrideFolder || join(folder, 'dist'),
-    existsSync(pathFile) ? readFileSync(pathFile, 'utf8') : usualName,
+    existsSync(pathFile) ? readFileSync(pathFile, 'utf8') : defaultBinaryName,
   );
   return existsSync(binary) ? binary : null;
 }
@@ -61,14 +61,17 @@ export async function fetchElectron(root, timeoutMs = 300_000) {
 export function sandboxProblem(binary) {
   if (process.platform !== 'linux' || isRoot()) return null;
   const helper = join(dirname(binary), 'chrome-sandbox');
-  const file = statSync(helper, { throwIfNoEntry: false });
-  // 0o4000 is the setuid bit, which only helps if root (uid 0) owns the helper.
-  if (file === undefined || (file.uid === 0 && (file.mode & 0o4000) !== 0)) return null;
-  // Status 0 means that user namespaces work. If `unshare` is not installed, the status is null, and Electron is simply
-  // tried.
-  if (!spawnSync('unshare', ['-Ur', 'true'], { stdio: 'ignore' }).status) return null;
-  const quoted = `'${helper.replaceAll("'", "'\\''")}'`;
-  return `this system restricts Electron's sandbox (to allow it: sudo chown root ${quoted} && sudo chmod 4755 ${quoted})`;
+  const helperStats = statSync(helper, { throwIfNoEntry: false });
+  if (helperStats === undefined) return null;
+  // The setuid bit (0o4000) only helps if root (uid 0) owns the helper.
+  const isSetuidRoot = helperStats.uid === 0 && (helperStats.mode & 0o4000) !== 0;
+  if (isSetuidRoot) return null;
+  // If `unshare` is not installed, the status is null. Nothing is known then, so Electron is simply tried.
+  const { status } = spawnSync('unshare', ['-Ur', 'true'], { stdio: 'ignore' });
+  const areUserNamespacesRestricted = status !== null && status !== 0;
+  if (!areUserNamespacesRestricted) return null;
+  const quotedHelper = `'${helper.replaceAll("'", "'\\''")}'`;
+  return `this system restricts Electron's sandbox (to allow it: sudo chown root ${quotedHelper} && sudo chmod 4755 ${quotedHelper})`;
 }
 
 /**
@@ -86,7 +89,9 @@ export async function runWindow(binary, root, startupMs = 10_000) {
     env,
     stdio: ['ignore', 'inherit', 'pipe'],
   });
-  /** What Electron has written to stderr during start-up; null afterwards. @type {string | null} */
+  /**
+   * Buffers Electron's stderr during start-up. Null afterwards, when it is passed on directly. @type {string | null}
+   */
   let startupOutput = '';
   child.stderr
     .setEncoding('utf8')
@@ -97,9 +102,9 @@ export async function runWindow(binary, root, startupMs = 10_000) {
   }, startupMs);
   try {
     const code = await waitForChildExit(child);
-    // An exit is only a problem if it is a failure during start-up that the user did not cause.
-    if (code === 0 || startupOutput === null || child.killed || child.signalCode === 'SIGINT')
-      return { code, problem: null };
+    const wasStoppedByUser = child.killed || child.signalCode === 'SIGINT';
+    const hasSurvivedStartup = startupOutput === null;
+    if (code === 0 || hasSurvivedStartup || wasStoppedByUser) return { code, problem: null };
     const lines = startupOutput.trim().split('\n');
     const reason = lines.find((line) => line.includes('FATAL')) ?? lines.at(-1);
     return { code, problem: `Electron ended at once (${reason || (child.signalCode ?? `exit code ${code}`)})` };

@@ -10,11 +10,15 @@
   }
   let { commands }: Props = $props();
 
-  /** A command that only runs something in a node is shown as the node plus the command to type in its terminal. */
+  /**
+   * A `quorate` command that only runs something in a node is shown as that node and the command to type in its
+   * terminal. Any other command is shown as it is.
+   */
   const steps = $derived(
     commands.map((command) => {
       const remedy = parseRemedyCommand(command)?.remedy;
-      return remedy?.do === 'type' ? remedy : { node: undefined, command };
+      const runsInNode = remedy?.do === 'type';
+      return runsInNode ? remedy : { node: undefined, command };
     }),
   );
 </script>

@@ -26,6 +26,8 @@
   const id = $props.id();
   const usableSuggestion = $derived(onUse === undefined ? null : (suggestion ?? null));
 
+  const showsFixAsText = $derived(fix !== undefined && usableSuggestion === null);
+
   function applySuggestion(value: string): void {
     onUse?.(value);
     // Move the focus to the control, because the button disappears with the error.
@@ -41,7 +43,7 @@
       {#if error !== undefined}
         <Mark kind="danger" size={14} />
         <span>
-          <RichText advice text={fix === undefined || usableSuggestion !== null ? error : `${error} ${fix}`} />
+          <RichText isAdvice text={showsFixAsText ? `${error} ${fix}` : error} />
         </span>
         {#if usableSuggestion !== null}<Button small onclick={() => applySuggestion(usableSuggestion)}>
             <RichText text={fix ?? ''} />

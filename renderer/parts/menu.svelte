@@ -13,41 +13,41 @@
   interface Props {
     items: readonly MenuEntry[];
     /** The accessible name and tooltip of the button, e.g. `More about microovn-1`. */
-    name: string;
+    label: string;
     /** The content of the button. */
     trigger: Snippet;
     /** The style of the button: `quiet` for an icon without a border, or `plain`. */
     kind?: 'quiet' | 'plain';
     align?: 'start' | 'end';
     open?: boolean;
-    head?: MenuHead | undefined;
+    header?: MenuHead | undefined;
     /**
-     * Whether typing a character closes the menu instead of selecting an item. Use it for menus that open with a single
-     * key, which the user may have hit while typing a text.
+     * Whether typing a character closes the menu instead of selecting an item. Use it if a single key opens the menu,
+     * since the user may have hit that key by accident while typing.
      */
-    closesOnLetter?: boolean;
+    closesOnTyping?: boolean;
   }
   let {
     items,
-    name,
+    label,
     trigger,
     kind = 'quiet',
     align = 'end',
     open = $bindable(false),
-    head,
-    closesOnLetter = false,
+    header,
+    closesOnTyping = false,
   }: Props = $props();
   const id = $props.id();
 
   function onkeydown(event: KeyboardEvent): void {
-    if (!closesOnLetter || !isPrintableKey(event)) return;
+    if (!closesOnTyping || !isPrintableKey(event)) return;
     event.preventDefault();
     open = false;
   }
 </script>
 
 <DropdownMenu.Root bind:open>
-  <DropdownMenu.Trigger class="menu-button {kind}" aria-label={name} title={name}>
+  <DropdownMenu.Trigger class="menu-button {kind}" aria-label={label} title={label}>
     {@render trigger()}
   </DropdownMenu.Trigger>
   <DropdownMenu.Portal>
@@ -58,13 +58,13 @@
       collisionPadding={8}
       preventScroll={false}
       {onkeydown}
-      aria-label={name}
-      aria-describedby={head === undefined ? undefined : `${id}-head`}
+      aria-label={label}
+      aria-describedby={header === undefined ? undefined : `${id}-head`}
     >
-      {#if head !== undefined}
+      {#if header !== undefined}
         <div class="head" id="{id}-head">
-          <b>{head.title}</b>
-          {#each head.lines as line (line)}<span>{line}</span>{/each}
+          <b>{header.title}</b>
+          {#each header.lines as line (line)}<span>{line}</span>{/each}
         </div>
       {/if}
       <MenuLines {items} />

@@ -8,8 +8,8 @@ import type { MarkKind } from '../parts/kinds.ts';
 
 /**
  * Returns the heading above a run's steps: its progress, or how it ended.
- * A failed run waits for the user's decision. It then ends as `undone` if what it created is removed, or as `kept` if
- * the lab stays as it is. A refusal is a failure before the run has changed anything.
+ * A failed run waits for the user to choose between undoing it (`undone`) and leaving the lab as it is (`kept`). A
+ * refusal is a failure before the run has changed anything.
  */
 export function getRunHeading(run: RunView): string {
   const { at: stepNumber, all: stepCount } = getRunProgress(run);
@@ -68,19 +68,20 @@ function wasCancelled(run: RunView): boolean {
 const wasRolledBack = ({ kind, state, steps }: RunView) =>
   kind === 'action' && state === 'failed' && steps.some((step) => step.state === 'undone');
 
-/** Whether a run replaces the lab's data, so that it cannot be undone. */
+/** Whether a run replaces the lab's data. */
 export const isDataReplacingRun = ({ kind }: RunView): boolean => kind === 'restore-snapshot' || kind === 'load-data';
 
 /** Describes the state in which a stopped run has left the lab. */
 function describeLabState(run: RunView): string {
   const { kind, lab, steps, error } = run;
   if (wasRolledBack(run)) return words.run.wentBack;
-  // The first step rejected the input, so nothing has been changed.
-  if (steps[0]?.state === 'failed' && error?.code === 'input/invalid') return words.run.unchanged(lab);
+  const hasFirstStepFailed = steps[0]?.state === 'failed';
+  const wasInputRejected = hasFirstStepFailed && error?.code === 'input/invalid';
+  if (wasInputRejected) return words.run.unchanged(lab);
   if (kind === 'restore-snapshot') return words.run.partlyRestored(lab);
   if (kind === 'load-data') return describeStoppedLoad(run);
   if (kind === 'take-snapshot') return words.run.unchanged(lab);
-  return steps[0]?.state === 'failed' ? '' : words.run.earlierSteps;
+  return hasFirstStepFailed ? '' : words.run.earlierSteps;
 }
 
 /**
@@ -105,13 +106,13 @@ export function getRunNote(run: RunView, now: number, lastDurationMs: number | n
   }
   if (run.state === 'undoing') return words.run.soFar(time);
   if (run.state !== 'running') return words.run.inTotal(time);
-  const lastTimeText = lastDurationMs === null ? [] : [words.run.lastTime(formatPreciseDuration(lastDurationMs))];
-  return [words.run.soFar(time), ...lastTimeText].join(' · ');
+  const lastDurationTexts = lastDurationMs === null ? [] : [words.run.lastTime(formatPreciseDuration(lastDurationMs))];
+  return [words.run.soFar(time), ...lastDurationTexts].join(' · ');
 }
 
 /** Describes what a run has created, which a cancel or an undo removes, e.g. `3 containers and 2 networks`. */
-export function describeCreatedObjects({ made }: RunView): string {
-  const { containers, networks } = made;
+export function describeCreatedObjects({ made: createdCounts }: RunView): string {
+  const { containers, networks } = createdCounts;
   return containers + networks === 0 ? words.ask.nothing : words.run.created(containers, networks);
 }
 
@@ -121,20 +122,20 @@ export function describeCreatedObjects({ made }: RunView): string {
  * title.
  */
 export function getRunFooter(run: RunView): string {
-  const { kind, lab, state, title, made } = run;
+  const { kind, lab, state, title, made: createdCounts } = run;
   const isUnfinished = state === 'running' || state === 'failed';
   if (kind === 'restore-snapshot' && isUnfinished)
     return state === 'running' ? words.run.restoring(lab) : words.run.retryRestore;
   if (kind === 'take-snapshot' && isUnfinished) return state === 'running' ? words.run.saving : words.run.notSaved;
   if (findRunRefusal(run) !== null) return title;
   if (kind === 'load-data' && isUnfinished) return words.data.footer;
-  const hasCreated = made.containers + made.networks > 0;
-  if (kind === 'action' && !hasCreated) {
+  const hasCreatedObjects = createdCounts.containers + createdCounts.networks > 0;
+  if (kind === 'action' && !hasCreatedObjects) {
     const isDoneOrRolledBack = wasRolledBack(run) || state === 'done';
     return isDoneOrRolledBack ? title : words.run.actionChanges;
   }
   if (!isUnfinished) return title;
-  if (!hasCreated) return words.run.createdNothing;
+  if (!hasCreatedObjects) return words.run.createdNothing;
   const objects = describeCreatedObjects(run);
   return state === 'running' ? words.run.createdSoFar(objects) : words.run.undoRemoves(objects);
 }
@@ -150,14 +151,14 @@ export interface StepText {
 }
 
 /**
- * Chooses what a step's collapsed row shows: one command, and how many more there are. The command is the failed one,
- * or else the running one, or else the first.
- * @param previousStep the step in the row above. Its commands are skipped when choosing the first, because parallel
- *   steps can begin with the same wait.
+ * Chooses what a step's collapsed row shows: one command, and how many more there are. It shows the failed command, or
+ * else the running one, or else the first that the previous step does not have too.
+ * @param previousStep the step in the row above. Parallel steps can begin with the same command, and their rows should
+ *   differ.
  */
 export function getStepText(step: StepView, previousStep?: StepView): StepText {
-  const isInPreviousStep = ({ on, line }: StepView['commands'][number]) =>
-    previousStep?.commands.some((other) => other.on === on && other.line === line) === true;
+  const isInPreviousStep = (command: StepView['commands'][number]) =>
+    previousStep?.commands.some((other) => other.on === command.on && other.line === command.line) === true;
   const shownCommand =
     step.commands.find((command) => command.state === 'failed') ??
     step.commands.find((command) => command.state === 'running') ??

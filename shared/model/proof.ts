@@ -4,13 +4,14 @@ import * as v from 'valibot';
 export const proofTimeoutSeconds = { unit: 's', min: 5, usual: 90, max: 600 } as const;
 
 /**
- * The input of a proof, apart from its lab. A proof kills each node in turn, and checks that writes behave as the
- * headline predicted.
+ * The input of a proof, apart from the lab's name. A proof kills each node in turn, and checks that writes behave as
+ * the headline predicted.
  */
 export const proofInput = {
-  /** The nodes to kill. Empty: all. */
+  /** The nodes to kill. An empty list means all nodes. */
   nodes: v.optional(v.array(v.string()), []),
   force: v.optional(v.boolean()),
+  /** The timeout in seconds. */
   limit: v.optional(
     v.pipe(v.number(), v.integer(), v.minValue(proofTimeoutSeconds.min), v.maxValue(proofTimeoutSeconds.max)),
     proofTimeoutSeconds.usual,
@@ -54,25 +55,31 @@ export interface TrialResult {
   readonly predicted: boolean;
   /** Why the headline predicted no writes, without a full stop. Null if `predicted`. */
   readonly reason: string | null;
-  /** Set if the `reason` depends on which replica takes over. The prediction is then not wrong if writes continue. */
+  /**
+   * Set if writes may continue after all, depending on which replica takes over. If they do, the prediction of no
+   * writes still counts as right.
+   */
   readonly maybe?: true;
   readonly happened: ProofOutcome;
   readonly judgement: ProofJudgement;
   /**
-   * The longest time without an acknowledged write, in steps of 0.1. It is 0 if no write failed or waited. If writes
+   * The longest time without an acknowledged write, rounded to 0.1 s. It is 0 if no write failed or waited. If writes
    * did not work again, it is how long the proof waited for them.
    */
   readonly secondsWithoutWrites: number;
-  /** The node of the test client. */
+  /** The node on which the test client ran. */
   readonly from: string;
-  /** The client's last error, the number of lost writes, or the red headline. Null for `writes`. */
+  /**
+   * The evidence for a bad outcome: the client's last error, the number of lost writes, or the red headline. Null if
+   * the outcome is `writes`.
+   */
   readonly why: string | null;
 }
 
 /** A node that is not killed. */
 export interface SkippedNode {
   readonly node: string;
-  /** Without a full stop, e.g. `it is paused`. */
+  /** Why the node is skipped, without a full stop, e.g. `it is paused`. */
   readonly why: string;
 }
 
@@ -86,26 +93,32 @@ export interface ProofPreview {
   readonly nodes: readonly string[];
   readonly skipped: readonly SkippedNode[];
   /**
-   * The daemons that are stopped or paused now, and that will run again once the proof restarts their node, e.g.
-   * `ovn-northd is stopped on node-2`.
+   * The daemons that are stopped or paused now, e.g. `ovn-northd is stopped on node-2`. They will run again once the
+   * proof restarts their node.
    */
   readonly held: readonly string[];
 }
 
 /** The state or result of a proof. */
 export interface ProofView extends Omit<ProofPreview, 'held'> {
-  /** When it began to take its snapshot, in milliseconds since 1970. Missing before that. */
+  /** When the proof began to take its initial snapshot of the lab, in milliseconds since 1970. Missing until then. */
   readonly at?: number;
-  /** The node that is being tested or brought back. */
+  /** The node that is being tested or restarted. */
   readonly current: string | null;
   readonly trials: readonly TrialResult[];
   /** The worst judgement of the trials. Null until all have ended, and if there were none. */
   readonly judgement: ProofJudgement | null;
   /** Nodes that were killed and started again. */
   readonly restarted: readonly string[];
-  /** Why the snapshot was restored, a sentence for each time. That restarts all nodes. */
+  /**
+   * One sentence for each time that the proof restored its snapshot, which gives the reason. A restore restarts all
+   * nodes.
+   */
   readonly restores: readonly string[];
-  /** The observed differences from the lab's initial state, a sentence each. Null until the lab is restored. */
+  /**
+   * How the lab differs after the proof from its initial state, one sentence per difference. Null until the proof has
+   * cleaned up.
+   */
   readonly changes: readonly string[] | null;
 }
 
@@ -122,13 +135,13 @@ export const storedProof = v.object({
 });
 export type StoredProof = v.InferOutput<typeof storedProof>;
 
-/** A proof that has not ended, and is not a run of this backend. */
+/** An unfinished proof that this backend is not running. */
 export interface OpenProof {
-  /** Name of its snapshot. */
+  /** The name of the snapshot that the proof took at its start. */
   readonly snapshot: string;
-  /** Whether `finish` restores that snapshot, and so discards all later changes. */
+  /** Whether `quorate finish` would restore the snapshot, and so discard all later changes. */
   readonly restores: boolean;
-  /** `elsewhere`: another computer began it, so it is not known whether it still runs. */
+  /** `elsewhere` means that another computer began the proof, so it is unknown whether it still runs. */
   readonly state: 'running' | 'interrupted' | 'elsewhere';
 }
 
@@ -136,6 +149,6 @@ export const proofTitle = (lab: string): string => `Prove ${lab}`;
 
 /** Returns the worst judgement of these trials. Null if there are none. */
 export function findWorstJudgement(trials: readonly Pick<TrialResult, 'judgement'>[]): ProofJudgement | null {
-  const order = ['too-much', 'too-careful', 'right'] as const;
-  return order.find((one) => trials.some(({ judgement }) => judgement === one)) ?? null;
+  const worstFirst = ['too-much', 'too-careful', 'right'] as const;
+  return worstFirst.find((candidate) => trials.some(({ judgement }) => judgement === candidate)) ?? null;
 }

@@ -16,10 +16,10 @@ export class OvsdbTables {
   #revision = 0;
 
   /**
-   * @param sets for each table, the columns that can have several elements. They must be listed, because the protocol
-   *   does not distinguish them from optional columns
+   * @param setColumnsByTable the columns that can have several elements. They must be listed, because the protocol does
+   *   not distinguish them from optional columns
    */
-  constructor(private readonly sets: Readonly<Record<string, readonly string[]>> = {}) {}
+  constructor(private readonly setColumnsByTable: Readonly<Record<string, readonly string[]>> = {}) {}
 
   /** Grows with each update. */
   get revision(): number {
@@ -40,7 +40,7 @@ export class OvsdbTables {
         if (update.initial !== undefined) table.set(uuid, update.initial);
         else if (update.insert !== undefined) table.set(uuid, update.insert);
         else if (update.modify !== undefined)
-          table.set(uuid, applyRowDiff(table.get(uuid) ?? {}, update.modify, this.sets[name] ?? []));
+          table.set(uuid, applyRowDiff(table.get(uuid) ?? {}, update.modify, this.setColumnsByTable[name] ?? []));
         else table.delete(uuid);
       }
     }
@@ -48,37 +48,35 @@ export class OvsdbTables {
 }
 
 /**
- * Applies the `modify` part of an update to a row. The value of a set or map column is a difference: an element that
- * the row already has is removed, any other is added, and a map key with another value gets the new value. Scalars and
- * optional values are simply replaced (`ovsdb_datum_diff` in ovsdb-data.c).
- * @param sets the names of the set columns
+ * Applies the `modify` part of an update to a row. For a set or map column, the update holds the difference from the
+ * old value. Scalars and optional values are simply replaced (`ovsdb_datum_diff` in ovsdb-data.c).
  */
-export function applyRowDiff(row: OvsdbRow, change: OvsdbRow, sets: readonly string[]): OvsdbRow {
+export function applyRowDiff(row: OvsdbRow, diff: OvsdbRow, setColumns: readonly string[]): OvsdbRow {
   const updated: Record<string, Json> = { ...row };
-  for (const [column, value] of Object.entries(change)) {
+  for (const [column, value] of Object.entries(diff)) {
     const before = row[column];
     if (isTagged(value, 'map')) updated[column] = ['map', applyMapDiff(readMapPairs(before), readMapPairs(value))];
-    else if (sets.includes(column)) updated[column] = applySetDiff(before, value);
+    else if (setColumns.includes(column)) updated[column] = applySetDiff(before, value);
     else updated[column] = value;
   }
   return updated;
 }
 
-/** Toggles each element of `change`: removes the element if the set has it, and adds it otherwise. */
-function applySetDiff(before: Json | undefined, change: Json): Json {
+/** Toggles each element of `diff`: removes the element if the set has it, and adds it otherwise. */
+function applySetDiff(before: Json | undefined, diff: Json): Json {
   const old = readSetColumn(before);
-  const toggled = readSetColumn(change);
-  const keys = (list: readonly Json[]) => new Set(list.map((item) => JSON.stringify(item)));
-  const without = (list: readonly Json[], others: ReadonlySet<string>) =>
-    list.filter((item) => !others.has(JSON.stringify(item)));
-  const result = [...without(old, keys(toggled)), ...without(toggled, keys(old))];
-  return ['set', result];
+  const toggled = readSetColumn(diff);
+  const subtract = (elements: readonly Json[], others: readonly Json[]) => {
+    const othersAsJson = new Set(others.map((other) => JSON.stringify(other)));
+    return elements.filter((element) => !othersAsJson.has(JSON.stringify(element)));
+  };
+  return ['set', [...subtract(old, toggled), ...subtract(toggled, old)]];
 }
 
-/** Removes each pair of `change` that the map already has, and sets each other pair. */
-function applyMapDiff(before: readonly (readonly [Json, Json])[], change: readonly (readonly [Json, Json])[]): Json {
+/** Removes each pair of `diff` that the map already has, and sets each other pair. */
+function applyMapDiff(before: readonly (readonly [Json, Json])[], diff: readonly (readonly [Json, Json])[]): Json {
   const result = new Map(before.map(([key, value]) => [JSON.stringify(key), [key, value] as const]));
-  for (const [key, value] of change) {
+  for (const [key, value] of diff) {
     const keyJson = JSON.stringify(key);
     const old = result.get(keyJson);
     if (old !== undefined && JSON.stringify(old[1]) === JSON.stringify(value)) result.delete(keyJson);
@@ -121,7 +119,7 @@ export function readStringColumn(value: Json | undefined): string {
 /** The elements of a column of strings. */
 export const readStringsColumn = (value: Json | undefined): readonly string[] => readSetColumn(value).map(String);
 
-/** The value of an optional boolean column. */
+/** The value of an optional boolean column, or null if there is none. */
 export function readBooleanColumn(value: Json | undefined): boolean | null {
   const [first] = readSetColumn(value);
   return typeof first === 'boolean' ? first : null;

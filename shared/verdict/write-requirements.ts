@@ -2,14 +2,20 @@ import { countFailuresToBreakQuorum, findLargestSurvivingGroup, type VoterGroup 
 
 /**
  * The kinds of obstacle that keep clients from writing.
- * - `no-quorum`: too few votes. `electing`: enough votes, but no leader yet.
- * - `no-active`, `split`: no replica accepts writes, or several do.
- * - `outage`: see `DatabaseView.outage`. `unconfirmed`: too few backups confirm commits.
- * - `by-hand`: somebody has to promote a replica. `no-successor`: no replica can be promoted. `no-promotion`: the
- *   failover manager has no quorum.
+ * - `no-quorum`: there are too few votes.
+ * - `electing`: there are enough votes, but no leader yet.
+ * - `no-active`: no replica accepts writes.
+ * - `split`: several replicas accept writes.
+ * - `outage`: the observer has found that clients cannot write.
+ * - `unconfirmed`: too few standbys confirm commits.
+ * - `by-hand`: somebody has to promote a replica.
+ * - `no-successor`: no replica can be promoted.
+ * - `no-promotion`: the failover manager has no quorum.
  * - `bad-successor`: the replica that takes over lacks writes, or refuses clients.
- * - `predicted`: the manager predicts that the failover fails. `part`: see `NeededPart`. `entry`: see `NodeView.entry`.
- * - `unknown`: not observed yet.
+ * - `predicted`: the failover manager predicts that the failover fails.
+ * - `part`: a program that applies writes is missing, such as northd.
+ * - `entry`: the node through which all clients connect is down.
+ * - `unknown`: nothing has been observed yet.
  */
 export type ObstacleCause =
   | 'no-quorum'
@@ -52,8 +58,8 @@ export interface WriteRequirement extends WriteObstacle {
   /** The requirement does not apply if this node is lost. It is never one of `nodes` or `onlyIfLost`. */
   readonly unlessLost?: string;
   /**
-   * With cut links, `count` nodes must survive within one of these groups, including its centre. Such a requirement has
-   * no `onlyIfLost`.
+   * Set if links are cut. Each group is a potential leader and the voters that it reaches. The survivors must then be
+   * in one group, and include its potential leader. Such a requirement has no `onlyIfLost`.
    */
   readonly groups?: readonly VoterGroup[];
 }
@@ -64,13 +70,13 @@ export const unsatisfiable = { nodes: [], count: 1 } as const;
 /** Lists the obstacles to writing if the `lost` nodes fail, in the order of the requirements. */
 export function listObstacles(
   requirements: readonly WriteRequirement[],
-  lost: readonly string[],
+  lostNodes: readonly string[],
 ): readonly WriteObstacle[] {
-  const isLost = (node: string) => lost.includes(node);
+  const isLost = (node: string) => lostNodes.includes(node);
   return requirements.flatMap(({ nodes, count, onlyIfLost = [], unlessLost, groups, ...obstacle }) => {
     const applies = onlyIfLost.every(isLost) && (unlessLost === undefined || !isLost(unlessLost));
     const survivors =
-      groups === undefined ? nodes.filter((node) => !isLost(node)) : findLargestSurvivingGroup(groups, lost);
+      groups === undefined ? nodes.filter((node) => !isLost(node)) : findLargestSurvivingGroup(groups, lostNodes);
     return applies && survivors.length < count ? [obstacle] : [];
   });
 }
@@ -78,9 +84,12 @@ export function listObstacles(
 /**
  * Returns the margin: the largest k such that any k nodes can fail without violating a requirement. It is 0 if one is
  * violated already, and infinite if none can be.
- * @param neverLost nodes that are assumed not to fail
+ * @param infallibleNodes nodes that are assumed not to fail
  */
-export function computeMargin(requirements: readonly WriteRequirement[], neverLost: readonly string[] = []): number {
+export function computeMargin(
+  requirements: readonly WriteRequirement[],
+  infallibleNodes: readonly string[] = [],
+): number {
   // To violate a requirement, all of its `onlyIfLost` nodes must fail, and enough of `nodes` to leave fewer than
   // `count`.
   const failuresToViolate = requirements.map(({ nodes, count, onlyIfLost = [], groups }) => {
@@ -88,8 +97,8 @@ export function computeMargin(requirements: readonly WriteRequirement[], neverLo
     const survivors = nodes.filter((node) => !onlyIfLost.includes(node));
     // The requirement cannot be violated if that would need the failure of a node in `neverLost`.
     const isSafe =
-      onlyIfLost.some((node) => neverLost.includes(node)) ||
-      survivors.filter((node) => neverLost.includes(node)).length >= count;
+      onlyIfLost.some((node) => infallibleNodes.includes(node)) ||
+      survivors.filter((node) => infallibleNodes.includes(node)).length >= count;
     return isSafe ? Infinity : new Set(onlyIfLost).size + Math.max(0, survivors.length - count + 1);
   });
   const fewestFatalFailures = Math.min(...failuresToViolate);

@@ -7,22 +7,26 @@ const KiB = 1024;
  */
 const maxWindowBytes = 256 * KiB;
 /**
- * The bytes that a connection can always have in flight to the server. This must exceed the amount after which
- * `pipe.pl`, the relay program in the node, sends an acknowledgement.
+ * The smallest window towards the server. `pipe.pl`, the program that forwards the connections in the node,
+ * acknowledges in batches, so the window must be larger than a batch.
  */
 const minWindowBytes = 2 * KiB;
 /**
- * The budget that all connections to a node share for windows above the minimum. The node has to buffer these bytes
- * while its servers do not read.
+ * The bytes that all connections to a node together may have in flight, although each always gets its smallest window.
+ * The node has to buffer these bytes while its servers do not read.
  */
 const sharedWindowBytes = 1024 * KiB;
+
+/** The types of frames in the protocol of `pipe.pl`. */
+const frameTypes = { open: 'O', data: 'D', acknowledge: 'A', endOfData: 'E', abort: 'C', closed: 'Q' } as const;
+type SentFrameType = (typeof frameTypes)['open' | 'data' | 'acknowledge' | 'endOfData' | 'abort'];
 
 /** The channel to one `pipe.pl`, which all connections to a node share. */
 export interface PipeChannel {
   /** The bytes of all connections that the node has not yet passed on to its servers. */
   inFlightBytes: number;
-  send(type: 'O' | 'D' | 'E' | 'A' | 'C', id: number, content?: Uint8Array | number): void;
-  /** Unregisters a connection that the node has closed. */
+  send(type: SentFrameType, id: number, content?: Uint8Array | number): void;
+  /** Removes a closed connection from the channel. */
   forget(id: number): void;
 }
 
@@ -38,21 +42,18 @@ export function resetConnection(client: Socket): void {
 
 /**
  * One client connection of `quorate forward`, multiplexed over `pipe.pl` in the node. Each direction has its own flow
- * control and is closed separately. The frames are those of `pipe.pl`: `O` opens the connection, `D` carries data, `A`
- * acknowledges bytes and so extends the window, `E` ends one direction, `C` aborts it, and `Q` reports that the node
- * has closed it.
+ * control and is closed separately.
  */
 export class PipedConnection {
   /** The bytes that were read from the client and do not fit into the window yet. */
   #unsent: Buffer = Buffer.alloc(0);
   /** The bytes that were sent to the node, and that it has not acknowledged yet. */
   #inFlightBytes = 0;
-  /** The bytes from the node that the client has received, and that have not been acknowledged to the node yet. */
-  #unacknowledgedBytes = 0;
+  /** The bytes that were written to the client, and that have not been acknowledged to the node yet. */
+  #deliveredBytesToAcknowledge = 0;
   /** The client's input. `ending` means that the client has ended it, but the node has not been told yet. */
-  #input: 'open' | 'ending' | 'ended' = 'open';
-  /** Whether the connection has been unregistered from the channel. */
-  #isForgotten = false;
+  #inputState: 'open' | 'ending' | 'ended' = 'open';
+  #isUnregistered = false;
 
   /** @param client a paused socket with `allowHalfOpen` and an error listener */
   constructor(
@@ -61,38 +62,41 @@ export class PipedConnection {
     readonly port: number,
     private readonly client: Socket,
   ) {
-    channel.send('O', id, port);
+    channel.send(frameTypes.open, id, port);
     // Grant the node its initial window.
-    channel.send('A', id, maxWindowBytes);
+    channel.send(frameTypes.acknowledge, id, maxWindowBytes);
     client.on('data', (bytes: Buffer) => {
       this.#unsent = bytes;
       this.#sendPending();
     });
     client.once('end', () => {
-      this.#input = 'ending';
+      this.#inputState = 'ending';
       this.#sendPending();
     });
     client.once('close', () => {
       // If both directions ended normally, do not abort: the server must still get the remaining bytes.
-      if (this.#isForgotten || (client.readableEnded && client.writableFinished)) return;
-      channel.send('C', id);
-      this.#forget();
+      if (this.#isUnregistered || (client.readableEnded && client.writableFinished)) return;
+      channel.send(frameTypes.abort, id);
+      this.#unregister();
     });
     client.resume();
   }
 
-  /** Handles a frame from the node. A type other than `D`, `A`, `E` and `Q` means that the connection has failed. */
+  /** Handles a frame from the node. Any other type than these four means that the connection has failed. */
   receive(type: string, bytes: Buffer): void {
-    if (type === 'D') this.client.write(bytes, () => this.#onDelivered(bytes.length));
-    else if (type === 'A') this.#onAcknowledged(Number(bytes.toString()));
-    else if (type === 'E') this.client.end();
-    else if (type === 'Q') this.#forget();
+    if (type === frameTypes.data) this.client.write(bytes, () => this.#onDelivered(bytes.length));
+    else if (type === frameTypes.acknowledge) this.#onAcknowledged(Number(bytes.toString()));
+    else if (type === frameTypes.endOfData) this.client.end();
+    else if (type === frameTypes.closed) this.#unregister();
     else this.break();
   }
 
-  /** Handles the loss of the node's side. The client is reset after it has been sent what already arrived. */
+  /**
+   * Ends a connection that has failed in the node. The client first gets the data that has already arrived. It is then
+   * reset, unless the server had already ended its output.
+   */
   break(): void {
-    this.#forget();
+    this.#unregister();
     if (this.client.writableEnded) this.client.destroySoon();
     else this.client.write('', () => resetConnection(this.client));
   }
@@ -102,7 +106,7 @@ export class PipedConnection {
    * the client, or tells the node that the client's input has ended.
    */
   #sendPending(): void {
-    if (this.#isForgotten) return;
+    if (this.#isUnregistered) return;
     // Use only a quarter of the free budget, so that a few stalled connections do not slow down the others.
     const shareBytes = Math.floor((sharedWindowBytes - this.channel.inFlightBytes) / 4);
     const windowBytes = Math.min(maxWindowBytes, Math.max(minWindowBytes, shareBytes));
@@ -110,12 +114,12 @@ export class PipedConnection {
     const piece = this.#unsent.subarray(0, Math.max(0, freeBytes));
     this.#unsent = this.#unsent.subarray(piece.length);
     this.#addInFlight(piece.length);
-    if (piece.length > 0) this.channel.send('D', this.id, piece);
+    if (piece.length > 0) this.channel.send(frameTypes.data, this.id, piece);
     if (this.#unsent.length > 0) this.client.pause();
-    else if (this.#input === 'open') this.client.resume();
-    else if (this.#input === 'ending') {
-      this.#input = 'ended';
-      this.channel.send('E', this.id);
+    else if (this.#inputState === 'open') this.client.resume();
+    else if (this.#inputState === 'ending') {
+      this.#inputState = 'ended';
+      this.channel.send(frameTypes.endOfData, this.id);
     }
   }
 
@@ -126,11 +130,11 @@ export class PipedConnection {
 
   /** Counts the bytes from the node that have been written to the client, and acknowledges them to the node. */
   #onDelivered(bytes: number): void {
-    this.#unacknowledgedBytes += bytes;
+    this.#deliveredBytesToAcknowledge += bytes;
     // Acknowledge in batches of a quarter of the window.
-    if (this.#isForgotten || this.#unacknowledgedBytes < maxWindowBytes / 4) return;
-    this.channel.send('A', this.id, this.#unacknowledgedBytes);
-    this.#unacknowledgedBytes = 0;
+    if (this.#isUnregistered || this.#deliveredBytesToAcknowledge < maxWindowBytes / 4) return;
+    this.channel.send(frameTypes.acknowledge, this.id, this.#deliveredBytesToAcknowledge);
+    this.#deliveredBytesToAcknowledge = 0;
   }
 
   #addInFlight(bytes: number): void {
@@ -139,8 +143,8 @@ export class PipedConnection {
   }
 
   /** Unregisters the connection, and returns its bytes in flight to the shared budget. */
-  #forget(): void {
-    this.#isForgotten = true;
+  #unregister(): void {
+    this.#isUnregistered = true;
     this.#addInFlight(-this.#inFlightBytes);
     this.channel.forget(this.id);
   }

@@ -20,28 +20,27 @@ export interface LogFormat {
    */
   readonly time?: RegExp;
   /**
-   * Matches the product's name for the log level in the rest of the line, as its first group. A line without one is
-   * `info`.
+   * Matches the name of the log level in the text after the timestamp, as its first group. If it does not match, the
+   * level is `info`.
    */
   readonly level?: RegExp;
   /**
-   * Maps level names other than `info`, in lower case, to levels. `same` means that the line continues the one before
-   * it.
+   * Maps the product's names of levels, in lower case, to levels. Other names mean `info`. With `same`, a line has the
+   * level of the line before it.
    */
   readonly levels?: Readonly<Record<string, LogLevel | 'same'>>;
 }
 
-/** The time and level of a line. A line that has none of its own inherits them from the line before. */
+/** A line that has no time or level of its own inherits it from the line before. */
 export type LogMark = Pick<LogLine, 'at' | 'level'>;
 
 /** Longer lines are truncated. */
 const maxLineLength = 4000;
 
 /**
- * Parses whole lines of a log in two passes. The first pass splits off each line's timestamp. The second determines its
- * level; a line without a timestamp continues the previous line, and inherits its mark (time and level).
- * @param before the mark of the line before `text`, if known
- * @param changedAt when the file was last changed. It supplies the year for timestamps without one, and the time for a
+ * Parses whole lines of a log. A line without a timestamp continues the previous line, and inherits its time and level.
+ * @param previousLine the line before `text`, if known
+ * @param modifiedAt when the file was last changed. It supplies the year for timestamps without one, and the time for a
  *   file without timestamps
  */
 export function parseLogLines(
@@ -49,7 +48,7 @@ export function parseLogLines(
   { name: file, format }: Pick<LogFile, 'name' | 'format'>,
   { node, before, changedAt }: { readonly node: string; readonly before: LogMark | null; readonly changedAt: Millis },
 ): readonly LogLine[] {
-  const parsed = text
+  const splitLines = text
     .split('\n')
     .filter((line) => line.trim() !== '')
     .map((rawLine) => {
@@ -58,36 +57,39 @@ export function parseLogLines(
       const at = parseTimestamp(time, changedAt);
       return { at, text: at === null ? line : line.slice(timePrefix.length) };
     });
-  const defaultMark: LogMark = { level: 'info', at: parsed.find(({ at }) => at !== null)?.at ?? changedAt };
-  // The mark of the latest line. In a format without timestamps, all lines have the default mark.
-  let mark = format.time === undefined ? defaultMark : (before ?? defaultMark);
-  return parsed.map(({ at, text: rest }): LogLine => {
+  const fallback: LogMark = { level: 'info', at: splitLines.find(({ at }) => at !== null)?.at ?? changedAt };
+  // In a format without timestamps, all lines get the default.
+  let current = format.time === undefined ? fallback : (before ?? fallback);
+  return splitLines.map(({ at, text: rest }): LogLine => {
     const levelName = format.level?.exec(rest)?.[1]?.toLowerCase() ?? '';
     const namedLevel = Object.hasOwn(format.levels ?? {}, levelName) ? format.levels?.[levelName] : 'info';
     const continuesPreviousLine = at === null || namedLevel === 'same' || namedLevel === undefined;
-    mark = { at: at ?? mark.at, level: continuesPreviousLine ? mark.level : namedLevel };
-    return { at: mark.at, ...(at === null ? { untimed: true } : {}), node, file, level: mark.level, text: rest };
+    current = { at: at ?? current.at, level: continuesPreviousLine ? current.level : namedLevel };
+    return { at: current.at, ...(at === null ? { untimed: true } : {}), node, file, level: current.level, text: rest };
   });
 }
 
 const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
 const dayMs = 24 * 3600_000;
+const nullIfNaN = (value: number): number | null => (Number.isNaN(value) ? null : value);
 
 /**
  * Parses a timestamp, or returns null. One without a year gets the latest year that puts it at most a day after
- * `changedAt`.
+ * `modifiedAt`.
  */
-function parseTimestamp(text: string, changedAt: Millis): Millis | null {
+function parseTimestamp(text: string, modifiedAt: Millis): Millis | null {
   // Matches a timestamp without a year, e.g. `Dec 26 03:10:36.614`.
   const [, month = '', date = '', clock = ''] = /^([A-Z][a-z]{2}) +(\d+) ([\d:.]+)$/.exec(text) ?? [];
   const parseInYear = (year: number) =>
     Date.parse(`${year}-${String(months.indexOf(month) + 1).padStart(2, '0')}-${date.padStart(2, '0')}T${clock}Z`);
-  const year = new Date(changedAt + dayMs).getUTCFullYear();
-  // Check the format first, because `Date.parse` makes a date of almost any text. The `Z` marks the time as UTC.
-  const iso = /^\d{4}-\d\d-\d\d[T ]/.test(text) ? text.replace(' ', 'T').replace(/Z?$/, 'Z') : '';
   const isWithoutYear = month !== '';
-  const isFromPreviousYear = isWithoutYear && parseInYear(year) > changedAt + dayMs;
-  const likelyYear = isFromPreviousYear ? year - 1 : year;
-  const at = isWithoutYear ? parseInYear(likelyYear) : Date.parse(iso);
-  return Number.isNaN(at) ? null : at;
+  if (isWithoutYear) {
+    const latestAt = modifiedAt + dayMs;
+    const latestYear = new Date(latestAt).getUTCFullYear();
+    const isFromPreviousYear = parseInYear(latestYear) > latestAt;
+    return nullIfNaN(parseInYear(isFromPreviousYear ? latestYear - 1 : latestYear));
+  }
+  // Check the format first, because `Date.parse` makes a date of almost any text. The `Z` marks the time as UTC.
+  if (!/^\d{4}-\d\d-\d\d[T ]/.test(text)) return null;
+  return nullIfNaN(Date.parse(text.replace(' ', 'T').replace(/Z?$/, 'Z')));
 }

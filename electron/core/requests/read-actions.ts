@@ -30,51 +30,51 @@ export interface ValidatedAction {
 }
 
 /** The names of the fields in the caller's input, for error messages. */
-interface Fields {
+interface FieldNames {
   readonly action: string;
   readonly node: string;
   readonly settings: string;
 }
 
-const rpcCallFields: Fields = { action: actionField, node: 'node', settings: 'settings' };
+const rpcCallFields: FieldNames = { action: actionField, node: 'node', settings: 'settings' };
 
 /**
  * Validates a requested action against a recipe.
  * @param nodes the nodes that the lab has, or will have when the action runs
- * @param fields the field names that errors use; by default those of the RPC call
+ * @param fieldNames by default those of the RPC call
  * @throws LabError 'input/unknown' | 'input/invalid' with the field of the action, the node or a setting
  */
 export function readRequestedAction(
   recipe: RecipeInfo,
   nodes: readonly string[],
   input: ActionInput,
-  fields: Fields = rpcCallFields,
+  fieldNames: FieldNames = rpcCallFields,
 ): ValidatedAction {
-  const info = recipe.actions.find(({ id }) => id === input.action);
-  if (info === undefined) throw unknownAction(recipe, input.action, fields.action);
-  const settings = validateSettings(input.settings ?? {}, info.parameters, 'action', fields.settings);
-  if (info.on === 'lab') {
-    if (input.node === undefined) return { info, node: null, settings };
-    throw new LabError('input/invalid', `"${info.id}" applies to the whole lab, not to a node.`, {
-      field: fields.node,
+  const actionInfo = recipe.actions.find(({ id }) => id === input.action);
+  if (actionInfo === undefined) throw createUnknownActionError(recipe, input.action, fieldNames.action);
+  const settings = validateSettings(input.settings ?? {}, actionInfo.parameters, 'action', fieldNames.settings);
+  if (actionInfo.on === 'lab') {
+    if (input.node === undefined) return { info: actionInfo, node: null, settings };
+    throw new LabError('input/invalid', `"${actionInfo.id}" applies to the whole lab, not to a node.`, {
+      field: fieldNames.node,
     });
   }
   const fix = `Available nodes: ${nodes.join(', ')}.`;
   if (input.node === undefined) {
-    // In a lab file the missing node has no position, so the error points to the action.
-    const isFromLabFile = fields !== rpcCallFields;
-    const field = isFromLabFile ? fields.action : fields.node;
-    throw new LabError('input/invalid', `"${info.id}" needs a node.`, { field, fix });
+    // A lab file has no position for a missing key, so the error points to the action.
+    const isFromLabFile = fieldNames !== rpcCallFields;
+    const field = isFromLabFile ? fieldNames.action : fieldNames.node;
+    throw new LabError('input/invalid', `"${actionInfo.id}" needs a node.`, { field, fix });
   }
   if (!nodes.includes(input.node))
     throw new LabError('input/unknown', `There is no node "${truncateUserInput(input.node)}".`, {
-      field: fields.node,
+      field: fieldNames.node,
       fix,
     });
-  return { info, node: input.node, settings };
+  return { info: actionInfo, node: input.node, settings };
 }
 
-function unknownAction(recipe: RecipeInfo, requested: string, field: string): LabError {
+function createUnknownActionError(recipe: RecipeInfo, requested: string, field: string): LabError {
   const actionIds = recipe.actions.map(({ id }) => id);
   const suggestion = didYouMean(requested, actionIds);
   const available = actionIds.length === 0 ? 'It has no actions.' : `Available actions: ${actionIds.join(', ')}.`;
@@ -105,33 +105,34 @@ export function validateFollowUps(
   request: LabRequest,
   errors: ErrorCollector,
 ): readonly NextAction[] {
-  const info = { ...recipe.info, actions: listLabFileActions(recipe.info) };
+  const recipeInfo = { ...recipe.info, actions: listLabFileActions(recipe.info) };
   let nodes = listNodeNames(request.nodes);
   const validateFollowUp = (followUp: (typeof inputs)[number], index: number): NextAction => {
     const fieldPath = `then.${index}`;
-    const fields = { action: `${fieldPath}.do`, node: `${fieldPath}.on`, settings: `${fieldPath}.with` };
+    const fieldNames = { action: `${fieldPath}.do`, node: `${fieldPath}.on`, settings: `${fieldPath}.with` };
     const action = { action: followUp.do, node: followUp.on, settings: followUp.with };
-    // `on` may name a role such as `leader`, except in a removal: the nodes that remain must follow from the file
+    // `on` may name a role such as `leader`. A removal may not, because the remaining nodes must be known from the file
     // alone.
     const isTargetRole =
-      followUp.do !== memberActions.remove.id && findRole(followUp.on ?? '', info.databases) !== undefined;
+      followUp.do !== memberActions.remove.id && findRole(followUp.on ?? '', recipeInfo.databases) !== undefined;
     const validTargets = isTargetRole ? [...nodes, followUp.on ?? ''] : nodes;
-    const { info: actionInfo, node, settings } = readRequestedAction(info, validTargets, action, fields);
-    const { max } = getNodeLimits(info);
+    const { info: actionInfo, node, settings } = readRequestedAction(recipeInfo, validTargets, action, fieldNames);
+    const { max } = getNodeLimits(recipeInfo);
     if (actionInfo.id === memberActions.add.id && nodes.length >= max) {
       const message = `The lab already has ${max} nodes at that point, which is the maximum.`;
-      throw new LabError('input/invalid', message, { field: fields.action });
+      throw new LabError('input/invalid', message, { field: fieldNames.action });
     }
-    nodes = listNodesAfter(nodes, actionInfo.id, node, fields.action);
-    const checkSettings = recipe.actions?.find((one) => one.info.id === actionInfo.id)?.check;
+    nodes = listNodesAfter(nodes, actionInfo.id, node, fieldNames.action);
+    const checkSettings = recipe.actions?.find((candidate) => candidate.info.id === actionInfo.id)?.check;
     try {
       checkSettings?.({ request, settings });
     } catch (error) {
-      throw withLabFileField(error, fields);
+      throw withLabFileField(error, fieldNames);
     }
     return { do: actionInfo.id, ...(node === null ? {} : { on: node }), with: settings };
   };
-  // `errors.attempt` records an error and returns the placeholder, so that the later actions are validated too.
+  // On an error, `errors.attempt` records it and returns its second argument, so that the later actions are validated
+  // too.
   return inputs.map((followUp, index) =>
     errors.attempt(() => validateFollowUp(followUp, index), { do: followUp.do, with: {} }),
   );
@@ -151,16 +152,17 @@ function listNodesAfter(
   field: string,
 ): readonly string[] {
   if (action === memberActions.remove.id) {
-    if (nodes.length > 1) return nodes.filter((one) => one !== node);
+    if (nodes.length > 1) return nodes.filter((candidate) => candidate !== node);
     throw new LabError('input/invalid', `${node} is the only node left at that point.`, { field });
   }
   if (action !== memberActions.add.id) return nodes;
   // A new node gets the lowest free number. Filtering all possible names keeps the list in numerical order.
   const addedNode = findFreeName(nodes);
-  return listNodeNames(nodeLimits.max).filter((one) => one === addedNode || nodes.includes(one));
+  return listNodeNames(nodeLimits.max).filter((candidate) => candidate === addedNode || nodes.includes(candidate));
 }
 
-const findFreeName = (nodes: readonly string[]) => listNodeNames(nodeLimits.max).find((one) => !nodes.includes(one));
+const findFreeName = (nodes: readonly string[]) =>
+  listNodeNames(nodeLimits.max).find((candidate) => !nodes.includes(candidate));
 
 /**
  * Returns the name of the node that an `add-member` action of a lab file adds. The name depends only on the file, so
@@ -180,15 +182,15 @@ export function getAddedNodeName({ nodes, then = [] }: Pick<LabRequest, 'nodes' 
 }
 
 /** Returns the same error with its field renamed to the path in the lab file. */
-function withLabFileField(error: unknown, fields: Fields): unknown {
+function withLabFileField(error: unknown, fieldNames: FieldNames): unknown {
   if (!(error instanceof LabError) || error.field === undefined) return error;
-  const [first, ...rest] = error.field.split('.');
+  const [topLevelField, ...nestedPath] = error.field.split('.');
   let renamedField = error.field;
-  if (first === actionField) renamedField = fields.action;
-  else if (first === 'node' || first === 'settings') renamedField = fields[first];
+  if (topLevelField === actionField) renamedField = fieldNames.action;
+  else if (topLevelField === 'node' || topLevelField === 'settings') renamedField = fieldNames[topLevelField];
   return new LabError(error.code, error.message, {
     ...toWireError(error),
     cause: error,
-    field: [renamedField, ...rest].join('.'),
+    field: [renamedField, ...nestedPath].join('.'),
   });
 }

@@ -2,8 +2,8 @@
 export type HereDocumentPiece = string | { readonly variable: string };
 
 /**
- * Builds a POSIX here-document that passes exactly this text to a command. `open` (`<<EOF`) goes at the end of the
- * command's line. `body` is the lines after that line, including the delimiter.
+ * Builds a POSIX here-document that passes exactly this text to a command. The `redirection` (`<<EOF`) goes at the end
+ * of the command's line. The `body` follows that line, and ends with the delimiter.
  * - With variables, the shell must expand the document. So `$`, backquotes and backslashes in the literal text are
  *   escaped.
  * - Without variables, the delimiter is quoted if the text has such characters, which turns expansion off
@@ -17,14 +17,14 @@ export function buildHereDocument(pieces: readonly HereDocumentPiece[]): {
   const hasVariables = pieces.some((piece) => typeof piece !== 'string');
   let delimiter = 'EOF';
   while (literalText.split('\n').includes(delimiter)) delimiter += '_';
-  const text = pieces.map((piece) => {
+  const escapedPieces = pieces.map((piece) => {
     if (typeof piece !== 'string') return `\${${piece.variable}}`;
     return hasVariables ? piece.replaceAll(/[\\$`]/g, String.raw`\$&`) : piece;
   });
   const needsQuotedDelimiter = !hasVariables && /[\\$`]/.test(literalText);
   return {
     open: needsQuotedDelimiter ? `<<'${delimiter}'` : `<<${delimiter}`,
-    body: `${ensureTrailingNewline(text.join(''))}${delimiter}`,
+    body: `${ensureTrailingNewline(escapedPieces.join(''))}${delimiter}`,
   };
 }
 

@@ -1,12 +1,14 @@
 import { Duplex } from 'node:stream';
 
 /**
- * The flow-control window: how much input may be sent without acknowledgement. It must exceed the amount after which
- * the agent acknowledges.
+ * The flow-control window: how many bytes of input may be unacknowledged. The agent acknowledges in batches, so the
+ * window must be larger than a batch.
  */
 const inputWindowBytes = 1024 * 1024;
 /** The maximum input per frame. It is small because the agent holds several copies of a frame in the node's memory. */
 const maxFrameBytes = 64 * 1024;
+
+const frameTypes = { input: 'I', endOfInput: 'E', pauseOutput: 'P', resumeOutput: 'G', close: 'C' } as const;
 
 /**
  * The stdin and output of one command that runs under a node's agent (`resources/node-programs/agent.pl`), with flow
@@ -16,41 +18,41 @@ const maxFrameBytes = 64 * 1024;
  * stdout or stderr, as in an engine's exec; see `commands/demux.ts`.
  */
 export class AgentStream extends Duplex {
-  #isPaused = false;
+  #isOutputPaused = false;
   #hasEnded = false;
   #unacknowledgedBytes = 0;
   /** Resumes the write that is waiting for space in the window. */
   #resumeWrite: (() => void) | null = null;
 
-  /**
-   * @param send sends a frame about this command to the agent: `I` (input), `E` (end of input), `P` (pause output), `G`
-   *   (resume output) or `C` (close)
-   */
-  constructor(private readonly send: (type: string, bytes?: Uint8Array) => void) {
+  /** @param sendFrame sends a frame about this command to the agent */
+  constructor(private readonly sendFrame: (type: string, bytes?: Uint8Array) => void) {
     super({ allowHalfOpen: false, readableHighWaterMark: 64 * 1024 });
   }
 
   /**
    * Pushes output from the command to the reader, and pauses the agent if the reader falls behind.
-   * @param stream 1: stdout, 2: stderr
+   * @param streamNumber 1 for stdout, 2 for stderr
    */
-  deliver(stream: 1 | 2, bytes: Buffer): void {
+  deliver(streamNumber: 1 | 2, bytes: Buffer): void {
     // The multiplexing header: the stream number, three zero bytes, and the length.
     const header = Buffer.alloc(8);
-    header[0] = stream;
+    header[0] = streamNumber;
     header.writeUInt32BE(bytes.length, 4);
     if (this.destroyed) return;
     const readerWantsMore = this.push(Buffer.concat([header, bytes]));
     if (readerWantsMore) return;
-    if (!this.#isPaused) this.send('P');
-    this.#isPaused = true;
+    if (!this.#isOutputPaused) this.sendFrame(frameTypes.pauseOutput);
+    this.#isOutputPaused = true;
   }
 
   /** Handles the agent's acknowledgement that it has consumed `bytes` of input. */
   acknowledge(bytes: number): void {
     this.#unacknowledgedBytes -= bytes;
     const isWindowFull = this.#unacknowledgedBytes >= inputWindowBytes;
-    if (isWindowFull && !this.#hasEnded) return;
+    if (!isWindowFull || this.#hasEnded) this.#resumeWaitingWrite();
+  }
+
+  #resumeWaitingWrite(): void {
     const resumeWrite = this.#resumeWrite;
     this.#resumeWrite = null;
     resumeWrite?.();
@@ -59,14 +61,13 @@ export class AgentStream extends Duplex {
   /** Ends the output. */
   finish(): void {
     this.#hasEnded = true;
-    // Resume a waiting write, which would otherwise never complete.
-    this.acknowledge(0);
+    this.#resumeWaitingWrite();
     if (!this.destroyed) this.push(null);
   }
 
   override _read(): void {
-    if (this.#isPaused) this.send('G');
-    this.#isPaused = false;
+    if (this.#isOutputPaused) this.sendFrame(frameTypes.resumeOutput);
+    this.#isOutputPaused = false;
   }
 
   override _write(chunk: Buffer, encoding: BufferEncoding, done: () => void): void {
@@ -76,19 +77,19 @@ export class AgentStream extends Duplex {
         return;
       }
       const piece = chunk.subarray(offset, offset + maxFrameBytes);
-      this.send('I', piece);
+      this.sendFrame(frameTypes.input, piece);
       this.#unacknowledgedBytes += piece.length;
     }
     done();
   }
 
   override _final(done: () => void): void {
-    if (!this.#hasEnded) this.send('E');
+    if (!this.#hasEnded) this.sendFrame(frameTypes.endOfInput);
     done();
   }
 
   override _destroy(error: Error | null, done: (error: Error | null) => void): void {
-    if (!this.#hasEnded) this.send('C');
+    if (!this.#hasEnded) this.sendFrame(frameTypes.close);
     done(error);
   }
 }

@@ -7,7 +7,10 @@ import type { HostEnvironment } from '../../lib/host.ts';
 import type { EngineCandidate } from './sockets.ts';
 import { findRemoteDockerSocket, openSshTunnel } from './ssh-tunnel.ts';
 
-/** The result of probing a candidate (an address at which an engine might listen) at which an engine responded. */
+/**
+ * The result of a probe to which an engine has responded. A probe tests one *candidate*: an address at which an engine
+ * might listen.
+ */
 export interface EngineProbeSuccess extends EngineFacts {
   /** The address of the engine, or of the local end of the SSH tunnel to it. */
   readonly address: DockerAddress;
@@ -15,9 +18,9 @@ export interface EngineProbeSuccess extends EngineFacts {
   close(): Promise<void>;
 }
 
-/** The result of probing a candidate at which no usable engine was found. */
+/** The result of a probe that has found no usable engine. */
 export interface EngineProbeFailure extends Pick<EngineCandidate, 'text' | 'kind'> {
-  /** `none`: no such file. `denied`: no permission. `silent`: the endpoint exists but is unresponsive. */
+  /** `none`: no such file. `denied`: no permission. `silent`: unresponsive, or any other failure. */
   readonly outcome: 'none' | 'denied' | 'silent';
   /** The reason as shown in messages, e.g. `no such file`. */
   readonly reason: string;
@@ -34,9 +37,9 @@ export async function probeEngine(
   host: HostEnvironment,
 ): Promise<EngineProbeSuccess | EngineProbeFailure> {
   const { endpoint } = candidate;
-  if (host.platform !== 'win32' && 'socketPath' in endpoint && isMissing(endpoint.socketPath))
-    return missingSocketFailure(candidate);
-  if (!('ssh' in endpoint)) return queryEngine(candidate, endpoint, () => Promise.resolve());
+  if (host.platform !== 'win32' && 'socketPath' in endpoint && isSocketMissing(endpoint.socketPath))
+    return buildMissingSocketFailure(candidate);
+  if (!('ssh' in endpoint)) return queryEngine(candidate, endpoint, /* closeTunnel */ () => Promise.resolve());
   const { ssh } = endpoint;
   if (host.platform === 'win32')
     return {
@@ -47,7 +50,7 @@ export async function probeEngine(
   try {
     const tunnel = await openSshTunnel(ssh, host.env);
     const result = await queryEngine(candidate, { socketPath: tunnel.socketPath }, () => tunnel.close());
-    const hasResponded = !('outcome' in result);
+    const hasResponded = !isFailure(result);
     const isSocketExplicit = ssh.socketPath !== undefined;
     if (hasResponded || isSocketExplicit) return result;
     // Nothing responds on Docker's standard socket, so find out which one the remote CLI uses and try that.
@@ -62,7 +65,9 @@ export async function probeEngine(
   }
 }
 
-const missingSocketFailure = (candidate: EngineCandidate): EngineProbeFailure => ({
+const isFailure = (result: EngineProbeSuccess | EngineProbeFailure): boolean => 'outcome' in result;
+
+const buildMissingSocketFailure = (candidate: EngineCandidate): EngineProbeFailure => ({
   ...candidate,
   outcome: 'none',
   reason: 'no such file',
@@ -72,7 +77,7 @@ const missingSocketFailure = (candidate: EngineCandidate): EngineProbeFailure =>
  * Checks whether a socket file is absent. Most default sockets are, and sending a request to each would slow down every
  * command.
  */
-function isMissing(path: string): boolean {
+function isSocketMissing(path: string): boolean {
   try {
     return statSync(path, { throwIfNoEntry: false }) === undefined;
   } catch {
@@ -82,8 +87,8 @@ function isMissing(path: string): boolean {
 }
 
 /**
- * Reads the engine's facts. On failure, closes the tunnel and classifies the error; on success, the caller must close
- * it.
+ * Reads the engine's version and other facts. On failure, it closes the tunnel and classifies the error. On success,
+ * the caller must close the tunnel.
  */
 async function queryEngine(
   candidate: EngineCandidate,
@@ -102,7 +107,7 @@ async function queryEngine(
     if (!(error instanceof LabError)) throw error;
     if (error.code === 'engine/denied') return { ...candidate, outcome: 'denied', reason: 'permission denied' };
     const code = (error.cause as NodeJS.ErrnoException | undefined)?.code;
-    if (code === 'ENOENT' || code === 'ENOTDIR') return missingSocketFailure(candidate);
+    if (code === 'ENOENT' || code === 'ENOTDIR') return buildMissingSocketFailure(candidate);
     return { ...candidate, outcome: 'silent', reason: describeFailure(code, error) };
   } finally {
     api.close();
@@ -114,6 +119,6 @@ export const isLocalCandidate = ({ endpoint }: Pick<EngineCandidate, 'endpoint'>
 
 function describeFailure(code: string | undefined, error: LabError): string {
   if (code === 'ECONNREFUSED') return 'connection refused';
-  // Other errors have their own text, e.g. TLS rejecting the engine's certificate.
+  // Other errors have their own text, e.g. if TLS rejects the engine's certificate.
   return code === undefined || code === 'ABORT_ERR' ? 'no response within 6 s' : (error.detail ?? code);
 }

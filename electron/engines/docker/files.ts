@@ -10,7 +10,7 @@ import { readFirstTarFile, packTar, readTarFolder, listTarFolder } from '../../l
  */
 export async function copyInto(
   api: DockerApi,
-  id: string,
+  containerId: string,
   files: readonly { readonly path: string; readonly content: string | Uint8Array; readonly mode: number }[],
 ): Promise<void> {
   for (const { path } of files) {
@@ -26,7 +26,7 @@ export async function copyInto(
     })),
   );
   await api.withClient({ purpose: 'write files into the node' }, (docker) =>
-    docker.getContainer(id).putArchive(archive, { path: '/' }),
+    docker.getContainer(containerId).putArchive(archive, { path: '/' }),
   );
 }
 
@@ -34,44 +34,56 @@ export async function copyInto(
  * Returns the last `maxBytes` of a file in a container, or null if it does not exist. The engine transfers the whole
  * file.
  */
-export async function copyEndFrom(api: DockerApi, id: string, path: string, maxBytes: number): Promise<FileEnd | null> {
-  const archive = await downloadArchive(api, id, path);
+export async function copyEndFrom(
+  api: DockerApi,
+  containerId: string,
+  path: string,
+  maxBytes: number,
+): Promise<FileEnd | null> {
+  const archive = await downloadArchive(api, containerId, path);
   return archive === null ? null : readFirstTarFile(archive, maxBytes);
 }
 
 /** Reads the regular files directly in a container's folder, keyed by name. Returns null if the path does not exist. */
 export const copyFolderFrom = (
   api: DockerApi,
-  id: string,
+  containerId: string,
   path: string,
-): Promise<ReadonlyMap<string, Uint8Array> | null> => readFolder(api, id, path, readTarFolder);
+): Promise<ReadonlyMap<string, Uint8Array> | null> => downloadAndParseFolder(api, containerId, path, readTarFolder);
 
 /**
  * Lists the entries of a container's folder, or returns null if the path does not exist. The engine transfers
  * everything below the folder.
  */
-export const listContainerFolder = (api: DockerApi, id: string, path: string): Promise<readonly string[] | null> =>
-  readFolder(api, id, path, listTarFolder);
-
-/** Downloads a folder and parses its tar with `read`, which returns null if the path is not a folder. */
-async function readFolder<T>(
+export const listContainerFolder = (
   api: DockerApi,
-  id: string,
+  containerId: string,
   path: string,
-  read: (archive: NodeJS.ReadableStream) => Promise<T | null>,
+): Promise<readonly string[] | null> => downloadAndParseFolder(api, containerId, path, listTarFolder);
+
+/** Downloads a folder as a tar stream, and parses it. @param parseTar returns null if the path is not a folder */
+async function downloadAndParseFolder<T>(
+  api: DockerApi,
+  containerId: string,
+  path: string,
+  parseTar: (archive: NodeJS.ReadableStream) => Promise<T | null>,
 ): Promise<T | null> {
-  const archive = await downloadArchive(api, id, path);
+  const archive = await downloadArchive(api, containerId, path);
   if (archive === null) return null;
-  const contents = await read(archive);
+  const contents = await parseTar(archive);
   if (contents === null) throw new LabError('input/invalid', `${path} is not a folder.`, { field: 'path' });
   return contents;
 }
 
 /** Downloads a file or folder as a tar stream. Returns null if the path does not exist. */
-async function downloadArchive(api: DockerApi, id: string, path: string): Promise<NodeJS.ReadableStream | null> {
+async function downloadArchive(
+  api: DockerApi,
+  containerId: string,
+  path: string,
+): Promise<NodeJS.ReadableStream | null> {
   try {
     return await api.withClient({ purpose: 'read a file of the node' }, (docker) =>
-      docker.getContainer(id).getArchive({ path }),
+      docker.getContainer(containerId).getArchive({ path }),
     );
   } catch (error) {
     // The engine reports a missing container with the same status as a missing path.

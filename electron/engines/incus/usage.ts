@@ -5,9 +5,9 @@ import { getInstancePath } from './instance.ts';
 /** Part of `InstanceState` of Incus (shared/api/instance_state.go). */
 interface StateResponse {
   readonly status: string;
-  /** In nanoseconds since the start. */
+  /** `usage` is the CPU time in nanoseconds since the node started. */
   readonly cpu: { readonly usage: number };
-  /** In bytes. */
+  /** `usage` is in bytes. */
   readonly memory: { readonly usage: number };
 }
 

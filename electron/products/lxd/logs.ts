@@ -3,7 +3,7 @@ import type { LxdDialect } from './dialect.ts';
 
 /**
  * Describes the daemon's log file and its format, `time="2026-12-26T03:10:36Z" level=warning msg="…"`, as LXD 5.0 and
- * Incus 6.0 print it. `dialect.log` is a link to this file.
+ * Incus 6.0 print it. The product's usual log path is a symbolic link to this file.
  */
 export const getLxdLogFile = (kind: LxdDialect['kind']): LogFile => ({
   name: kind,

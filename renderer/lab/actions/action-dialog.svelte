@@ -24,21 +24,25 @@
   import { ActionCautionState } from './caution.svelte.ts';
 
   /**
-   * The dialog that starts one of the recipe's actions. It has the node and parameter fields, the forecast of a
-   * promotion, and up to three warnings: a split brain, the recipe's caution for the chosen node, and data loss.
-   * An action is risky if it can cause a split brain. A risky action cannot be submitted with Enter, and the focus
-   * starts on Cancel.
+   * The dialog that starts one of the recipe's actions. It has the node and parameter fields, and for a promotion the
+   * forecast of its effects. It can show three warnings: of a split brain, of data loss, and the recipe's caution for
+   * the chosen node.
+   * An action is *risky* if it can cause a split brain. It then cannot be submitted with Enter, and the focus starts on
+   * Cancel.
    */
   interface Props {
-    asked: RequestedAction;
+    requested: RequestedAction;
     tasks: ActionTasks;
   }
-  let { asked, tasks }: Props = $props();
+  let { requested, tasks }: Props = $props();
 
   const words = labWords.actions;
   const lab = getLab();
   const shell = getShell();
-  const action = untrack(() => asked.action);
+  const action = untrack(() => requested.action);
+  const { forAll: allNodesHelp, loses: dataLossText } = action;
+  const canRunOnAllNodes = allNodesHelp !== undefined;
+  const allNodesValue = '';
   /** The members that the user can choose from. */
   const nodes = $derived(
     lab.liveView?.nodes
@@ -48,11 +52,11 @@
   let values = $state(
     getInitialFormValues(
       action.parameters,
-      untrack(() => asked.settings),
+      untrack(() => requested.settings),
     ),
   );
-  /** The node that the action runs on. `''` means all nodes, if the action allows that (`forAll`). */
-  let node = $state(untrack(() => asked.node ?? (action.forAll === undefined ? nodes[0] : '') ?? ''));
+  /** The node that the action runs on, or `allNodesValue`. */
+  let node = $state(untrack(() => requested.node ?? (canRunOnAllNodes ? allNodesValue : nodes[0]) ?? ''));
   let error = $state.raw<WireError | null>(null);
   let busy = $state(false);
   let form = $state<HTMLFormElement | null>(null);
@@ -64,40 +68,39 @@
   );
   const getFieldError = (key: string) => (invalidField === key ? errorText : undefined);
   const getFieldFix = (key: string) => (invalidField === key ? error?.fix : undefined);
-  const isForAll = $derived(action.forAll !== undefined && node === '');
+  const isOnAllNodes = $derived(canRunOnAllNodes && node === allNodesValue);
   const isForced = $derived(String(values['force']) === 'true');
   /** The predicted effects if the action promotes a replica. Null for any other action. */
   const forecast = $derived.by(() => {
     const { promotes } = action;
-    const { liveView: live } = lab;
-    if (promotes === undefined || live === null) return null;
-    return forecastPromotion(live.databases, {
+    const { liveView } = lab;
+    if (promotes === undefined || liveView === null) return null;
+    return forecastPromotion(liveView.databases, {
       node,
       promotes,
       settings: values,
-      beyondPartition: listNodesBeyondCut(live, node),
+      beyondPartition: listNodesBeyondCut(liveView, node),
     });
   });
   const recipeActions = $derived(lab.recipe?.actions ?? []);
   /**
-   * Set if the action could create a second primary. It has a warning (`caution`), and perhaps a remedy to run instead
-   * (`safeRemedy`).
+   * Set if the action could create a second primary. It has a warning text, and perhaps a safe remedy to run instead.
    */
   const secondPrimaryRisk = $derived(
     lab.liveView && findRemedySecondPrimaryRisk(lab.liveView, { do: 'action', action: action.id, node }, recipeActions),
   );
   const splitWarning = $derived(forecast?.splitBrainWarning ?? secondPrimaryRisk?.caution ?? null);
-  const isRisky = $derived(splitWarning !== null || action.splits === true);
+  const splitsOnPurpose = action.splits === true;
+  const isRisky = $derived(splitWarning !== null || splitsOnPurpose);
   /**
-   * The parameters to show. When the action runs on all nodes at once, only `force` is shown. For a promotion, `force`
-   * is hidden unless one of these applies:
-   * - It was preset, or is set now.
-   * - The promotion checks that other nodes (`forecast.comparedNodes`) have no newer writes, which `force` overrules.
+   * The parameters to show. When the action runs on all nodes at once, only `force` is shown. A promotion hides `force`
+   * unless it was preset, is set now, or would overrule a check that other nodes have no newer writes.
    */
-  const parameters = $derived(
+  const shownParameters = $derived(
     action.parameters.flatMap((parameter) => {
-      if (isForAll && parameter.key !== 'force') return [];
-      if (parameter.key !== 'force' || forecast === null || asked.settings['force'] !== undefined) return [parameter];
+      if (parameter.key !== 'force') return isOnAllNodes ? [] : [parameter];
+      const isPromotion = forecast !== null;
+      if (!isPromotion || requested.settings['force'] !== undefined) return [parameter];
       if (forecast.comparedNodes.length > 0)
         return [{ ...parameter, help: words.forceOver(node, formatList(forecast.comparedNodes, 'or')) }];
       return isForced ? [parameter] : [];
@@ -105,32 +108,34 @@
   );
   /**
    * The action's general warning about data loss. It is omitted if the forecast of a promotion lists the losses itself.
-   * A forecast cannot list them if `promotes.ends` is empty, which means that Quorate does not know what the promotion
-   * does to an old primary.
    */
   const generalLossWarning = $derived.by(() => {
-    const doesForecastListLosses = forecast !== null && action.promotes?.ends.length !== 0;
-    return doesForecastListLosses ? undefined : action.loses;
+    const isEffectOnOldPrimaryUnknown = action.promotes?.ends.length === 0;
+    const doesForecastListLosses = forecast !== null && !isEffectOnOldPrimaryUnknown;
+    return doesForecastListLosses ? undefined : dataLossText;
   });
   /**
    * The data loss warning. If the backend has refused the action, and the user now forces it on the same node, the
    * warning is the text of that refusal, because it says how many writes would be lost.
    */
   const lossWarning = $derived.by(() => {
-    const isForcingRefusedAction = isForced && asked.refusal !== '' && node === (asked.node ?? node);
-    return isForcingRefusedAction ? asked.refusal : generalLossWarning;
+    const isSameNode = requested.node === null || requested.node === node;
+    const isForcingRefusedAction = isForced && requested.refusal !== '' && isSameNode;
+    return isForcingRefusedAction ? requested.refusal : generalLossWarning;
   });
   const caution = new ActionCautionState(lab, action);
-  $effect(() => caution.follow(isForAll ? null : node, omitEmptyValues(values, action.parameters)));
+  $effect(() => caution.follow(isOnAllNodes ? null : node, omitEmptyValues(values, action.parameters)));
   const hasNoFields = $derived(action.parameters.length === 0 && action.on === 'lab');
+
+  const shouldFocusCancel = $derived(isRisky || (hasNoFields && dataLossText !== undefined));
 
   async function start(): Promise<void> {
     busy = true;
     try {
       await tasks.start(
         action,
-        action.on === 'node' && !isForAll ? node : null,
-        omitEmptyValues(values, isForAll ? parameters : action.parameters),
+        action.on === 'node' && !isOnAllNodes ? node : null,
+        omitEmptyValues(values, isOnAllNodes ? shownParameters : action.parameters),
       );
     } catch (thrown) {
       error = toWireError(thrown);
@@ -140,13 +145,13 @@
     busy = false;
   }
 
-  const unforcedSubmitLabel = $derived(isForAll ? actionTitle(action, words.allNodes) : menuTitle(action, node));
+  const unforcedSubmitLabel = $derived(isOnAllNodes ? actionTitle(action, words.allNodes) : menuTitle(action, node));
   const submitLabel = $derived(isForced ? words.forced(unforcedSubmitLabel) : unforcedSubmitLabel);
 
   const hasMultilineField = action.parameters.some((parameter) => parameter.type === 'text' && parameter.lines);
   const dialogTitle = $derived.by(() => {
-    const presetNode = asked.node === null ? null : node;
-    return actionTitle(action, isForAll ? words.allNodes : presetNode, ' · ');
+    const presetNode = requested.node === null ? null : node;
+    return actionTitle(action, isOnAllNodes ? words.allNodes : presetNode, ' · ');
   });
 
   /** Handles the buttons of a risky action: run it anyway, cancel, or run the safe remedy instead. */
@@ -170,9 +175,7 @@
   width={hasMultilineField || secondPrimaryRisk !== null ? 640 : 520}
   onClose={() => tasks.close()}
   focus={() =>
-    isRisky || (hasNoFields && action.loses !== undefined)
-      ? cancelButton
-      : (form?.querySelector<HTMLElement>('input, select, textarea') ?? null)}
+    shouldFocusCancel ? cancelButton : (form?.querySelector<HTMLElement>('input, select, textarea') ?? null)}
 >
   <form
     id="action"
@@ -184,23 +187,23 @@
     }}
   >
     {#if splitWarning !== null}<Notice kind="danger" title={words.split} text={splitWarning} />{/if}
-    {#if forecast !== null}<Forecast {forecast} also={action.promotes?.also} />{/if}
+    {#if forecast !== null}<Forecast {forecast} otherEffects={action.promotes?.also} />{/if}
     {#if action.on === 'node'}
       <Field
         title={words.node}
-        help={(isForAll ? action.forAll : action.whichNode) ?? ''}
+        help={(isOnAllNodes ? allNodesHelp : action.whichNode) ?? ''}
         error={getFieldError('node')}
         fix={getFieldFix('node')}
       >
         {#snippet control({ id, describedBy, invalid })}
           <select {id} class="all" bind:value={node} aria-describedby={describedBy} aria-invalid={invalid}>
-            {#if action.forAll !== undefined}<option value="">{words.allNodes}</option>{/if}
+            {#if canRunOnAllNodes}<option value={allNodesValue}>{words.allNodes}</option>{/if}
             {#each nodes as name (name)}<option value={name}>{name}</option>{/each}
           </select>
         {/snippet}
       </Field>
     {/if}
-    {#each parameters as parameter (parameter.key)}
+    {#each shownParameters as parameter (parameter.key)}
       <ParameterField
         {parameter}
         value={values[parameter.key]}
@@ -223,10 +226,10 @@
   {#snippet actions()}
     {#if isRisky}
       <RiskyButtons
-        bind:cancel={cancelButton}
-        go={splitWarning === null ? submitLabel : words.anyway(submitLabel)}
-        keep={words.cancel}
-        instead={secondPrimaryRisk?.safeRemedy == null
+        bind:cancelButton
+        confirmTitle={splitWarning === null ? submitLabel : words.anyway(submitLabel)}
+        cancelTitle={words.cancel}
+        alternativeTitle={secondPrimaryRisk?.safeRemedy == null
           ? null
           : formatRemedyTitle(secondPrimaryRisk.safeRemedy, recipeActions)}
         {busy}

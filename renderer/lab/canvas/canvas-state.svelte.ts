@@ -36,9 +36,8 @@ export interface PlacedBoard extends EntityBoard {
 }
 
 /**
- * The geometry of the Cluster view, derived from the lab and the zoom. It also stores the positions of nodes that the
- * user has dragged. World units are pixels at a zoom of 100 %.
- * From top to bottom, the view has:
+ * The geometry of the canvas, derived from the lab and the zoom. It also stores the positions of nodes that the user
+ * has dragged. World units are pixels at a zoom of 100 %. From top to bottom, the canvas has:
  * - Buses: one horizontal line for each network.
  * - The nodes. Each is drawn in a form: a card, a small card, a tile (icon and name) or a cell (icon only).
  * - Arcs for the tunnels between nodes, and the lines of faulty links.
@@ -67,7 +66,7 @@ export class CanvasState {
   readonly centreX: number;
   /** The form in which nodes are drawn at the current zoom. */
   readonly form: NodeForm;
-  /** Size of a node on the screen in CSS pixels. */
+  /** Size of a node in CSS pixels, before any magnification above 100 %. */
   readonly nodeScreenSize: BoxSize;
   /**
    * The scale applied to a node's content, in world units per CSS pixel. It cancels out a zoom below 100 %, so that
@@ -79,7 +78,7 @@ export class CanvasState {
   readonly arrows: readonly ReplicationArrow<ReplicationLink>[];
   /** The lines of faulty links. Empty when nodes are drawn as cells, which leaves no room for them. */
   readonly faultLines: readonly FaultLineRoute<FaultyLink>[];
-  /** The height that the lines of faulty links need below the nodes and their tunnels, in world units. */
+  /** The *depth* of the lines of faulty links: how far they reach below the nodes and their tunnels, in world units. */
   readonly #faultLineDepth: number;
   /** The board of objects below the nodes, or null if none is drawn. */
   readonly board: PlacedBoard | null;
@@ -89,11 +88,13 @@ export class CanvasState {
     private readonly storage: Storage,
   ) {
     this.#customPositions = readStored(storage, lab.name, 'places', positionsSchema) ?? {};
-    // Derive strings, which compare by value, so that a new view with the same nodes and links does not recompute the
-    // layout.
+    // Derive strings, which compare by value, so that a new view of the lab with the same nodes and links does not
+    // recompute the layout.
     const joinedNodeNames = $derived(sortNodesByHost(lab.cards).join('\n'));
-    const links = $derived(lab.layers.replication ? lab.links : []);
-    const linkEndsJson = $derived(JSON.stringify(links.map(({ from, to }): ReplicationEnds => ({ from, to }))));
+    const replicationLinks = $derived(lab.layers.replication ? lab.links : []);
+    const replicationEndsJson = $derived(
+      JSON.stringify(replicationLinks.map(({ from, to }): ReplicationEnds => ({ from, to }))),
+    );
     const hasBoard = $derived(lab.layers.logical && lab.view !== null && shouldDrawEntities(lab.view, lab.recipe));
     const objectCount = $derived(lab.view?.entities?.entities.length ?? 0);
     const lowerLayerHeight = $derived.by(() => {
@@ -107,10 +108,10 @@ export class CanvasState {
     );
     const busCount = $derived(listBusNetworks(lab.view?.networks ?? []).length);
     const shownBusCount = $derived(lab.layers.management ? busCount : 0);
-    const hasTunnelArcs = $derived(
+    const hasTunnelLayer = $derived(
       lab.view === null || listCanvasLayers(lab.view).some(([layer]) => layer === 'tunnels'),
     );
-    const showsTunnelArcs = $derived(hasTunnelArcs && lab.layers.tunnels);
+    const showsTunnelArcs = $derived(hasTunnelLayer && lab.layers.tunnels);
     const hasHostFrames = $derived([...lab.cards.values()].some(({ host }) => host !== ''));
     const partitionJson = $derived(
       JSON.stringify(lab.view === null ? null : findPartitionPicture(lab.view, lab.faults)),
@@ -122,24 +123,23 @@ export class CanvasState {
       return layout === null ? null : { shape, layout };
     });
     this.partitionPicture = $derived(partition?.shape ?? null);
-    // Each fault in `otherFaults` is drawn as a line. If the lab is split into `sides`, that list already leaves out
-    // the cuts between the sides. In any other partition that the layout depicts (e.g. a ring), the list still has the
-    // cuts. They are removed here, because the layout shows them.
-    const layoutShowsCuts = $derived(this.partitionPicture !== null && lab.faults.sides === null);
-    this.faults = $derived(layoutShowsCuts ? omitFullCuts(lab.faults) : lab.faults);
+    // Cuts that the layout shows need no line. If the lab is split into `sides`, the cuts between them are already
+    // excluded from the lines. For any other partition (e.g. a ring), they are removed here.
+    const hasCutsToOmit = $derived(this.partitionPicture !== null && lab.faults.sides === null);
+    this.faults = $derived(hasCutsToOmit ? omitFullCuts(lab.faults) : lab.faults);
 
     // The layout is one of three: a partition, a plain grid, or an arrangement along the replication links.
     this.layout = $derived.by(() => {
       if (partition !== null) return partition.layout;
       const nodeNames = joinedNodeNames === '' ? [] : joinedNodeNames.split('\n');
-      const linkEnds = JSON.parse(linkEndsJson) as readonly ReplicationEnds[];
-      return linkEnds.length === 0
+      const replicationEnds = JSON.parse(replicationEndsJson) as readonly ReplicationEnds[];
+      return replicationEnds.length === 0
         ? layoutNodes(nodeNames, this.#usableSize, lowerLayerHeight, {
             busCount,
-            hasTunnelArcs,
+            hasTunnelArcs: hasTunnelLayer,
             lowerLayerHeightForTiles,
           })
-        : layoutReplicationNodes(nodeNames, linkEnds, this.#usableSize, {
+        : layoutReplicationNodes(nodeNames, replicationEnds, this.#usableSize, {
             busCount: shownBusCount,
             hasTunnelArcs: showsTunnelArcs,
             lowerLayerHeight,
@@ -147,41 +147,42 @@ export class CanvasState {
             hasHostFrames,
           });
     });
+    // The layout of a partition ignores the positions that the user has chosen.
     this.positions = $derived(applyCustomPositions(this.layout, partition === null ? this.#customPositions : {}));
     // The depth must not depend on the current zoom or selection, because the zoom that fits everything is computed
-    // from the depth. If there are too many faulty links to draw them all, only those of a selected node are drawn, so
-    // `sampleNode` stands in for the selection.
+    // from it. With many faulty links, only those of the selected node are drawn, so `sampleNode` stands in for the
+    // selection.
     this.#faultLineDepth = $derived.by(() => {
       const { layout, positions } = this;
       const sampleNode = lab.faults.otherFaults[0]?.from ?? '';
-      const drawnLinks = selectDrawnLinks(lab.faults, layout, [sampleNode]);
-      if (drawnLinks.length === 0 || partition !== null || layout.baseForm === 'cell') return 0;
-      const depthAt = (zoom: number): number => {
+      const drawnFaultyLinks = selectDrawnLinks(lab.faults, layout, [sampleNode]);
+      if (drawnFaultyLinks.length === 0 || partition !== null || layout.baseForm === 'cell') return 0;
+      const getDepthAtZoom = (zoom: number): number => {
         const nodeWorldSize = { width: layout.nodeSize.width, height: layout.nodeSize.height / zoom };
         const arrows =
           layout.linkRouting === undefined
             ? []
-            : routeReplicationArrows(links, positions, nodeWorldSize, layout.linkRouting);
+            : routeReplicationArrows(replicationLinks, positions, nodeWorldSize, layout.linkRouting);
         return getFaultLineDepth(
-          drawnLinks,
+          drawnFaultyLinks,
           { layout, positions, nodeWorldSize, contentScale: 1 / zoom, arrows },
           hasHostFrames,
         );
       };
-      // Fault lines below the nodes reduce the zoom that fits. The lines keep their spacing on the screen, so at that
-      // smaller zoom they need more world units. Two iterations approximate the result.
-      const firstEstimate = depthAt(this.#getFitZoom(0));
-      return depthAt(this.#getFitZoom(firstEstimate));
+      // The depth and the zoom that fits depend on each other: the lines reduce that zoom, and at a smaller zoom they
+      // need more world units, because their spacing on the screen is fixed. Two iterations approximate the result.
+      const firstEstimate = getDepthAtZoom(this.#getFitZoom(0));
+      return getDepthAtZoom(this.#getFitZoom(firstEstimate));
     });
-    const lowestNodeY = $derived(Math.max(0, ...[...this.positions.values()].map((at) => at.y)));
+    const lowestNodeY = $derived(Math.max(0, ...[...this.positions.values()].map((position) => position.y)));
     this.lowerLayerTop = $derived(
       lowestNodeY + this.layout.nodeSize.height / 2 + getLayoutArcHeight(this.layout) + this.#faultLineDepth,
     );
     this.centreX = $derived(this.layout.bounds.x + this.layout.bounds.width / 2);
     this.form = $derived(chooseNodeForm(this.layout.spacePerNode, this.zoom));
     this.nodeScreenSize = $derived.by(() => {
-      // `baseForm` is the form that the layout's spacing was chosen for. Above 100 %, a node in that form is magnified
-      // with the canvas, so its size is the one at 100 %.
+      // `baseForm` is the form for which the layout is spaced. Above 100 %, such a node is magnified with the canvas,
+      // so its size before magnification is the one at 100 %.
       const isMagnified = this.form === this.layout.baseForm && this.zoom > 1;
       const { baseForm, nodeSize, spacePerNode } = this.layout;
       const size = getNodeScreenSize(this.form, { baseForm, spacePerNode }, isMagnified ? 1 : this.zoom);
@@ -196,15 +197,15 @@ export class CanvasState {
     this.arrows = $derived(
       this.layout.linkRouting === undefined
         ? []
-        : routeReplicationArrows(links, this.positions, this.nodeWorldSize, this.layout.linkRouting),
+        : routeReplicationArrows(replicationLinks, this.positions, this.nodeWorldSize, this.layout.linkRouting),
     );
     this.faultLines = $derived.by(() => {
       if (this.form === 'cell' || lab.faults.otherFaults.length === 0) return [];
       // If there are too many faulty links to draw, only those of the selected or hovered node get a line.
       const nodesOfInterest = lab.nodes.length > 0 ? lab.nodes : [this.hovered ?? ''];
-      const drawnLinks = selectDrawnLinks(this.faults, this.layout, nodesOfInterest);
+      const drawnFaultyLinks = selectDrawnLinks(this.faults, this.layout, nodesOfInterest);
       return routeFaultLines(
-        drawnLinks,
+        drawnFaultyLinks,
         this.positions,
         getRoutingSpace(this, hasHostFrames),
         listReplicationLabelRects(this),
@@ -219,7 +220,7 @@ export class CanvasState {
    */
   #placeBoard(): PlacedBoard {
     const { bounds, baseForm, nodeSize, pitch, columns, rows } = this.layout;
-    // If the nodes are cards in one row, the board lists each node's own objects in a stack below that node.
+    // If the nodes are cards in one row, the board lists each node's objects in a stack below that node.
     const hasStacks = rows.length === 1 && (baseForm === 'card' || baseForm === 'small') && !this.hasCustomPositions;
     const board = buildEntityBoard(this.lab.view?.entities?.entities ?? [], [...this.positions.keys()], hasStacks);
     const zoom = this.#getFitZoom(this.#faultLineDepth);
@@ -228,8 +229,9 @@ export class CanvasState {
       : this.#usableSize.width / zoom - 2 * sideMargin;
     const neededHeightPx = getBoardHeight(board, { stackWidthPx: nodeSize.width * zoom, boardWidthPx: width * zoom });
     // The three candidates for the bottom edge: what the content needs, what is reserved, and the screen's edge.
-    const preferredBottom =
-      this.lowerLayerTop + (neededHeightPx + 8 + nodeSize.height / 2) / zoom - nodeSize.height / 2;
+    const paddingPx = 8;
+    const halfNodeHeight = nodeSize.height / 2;
+    const preferredBottom = this.lowerLayerTop + (neededHeightPx + paddingPx + halfNodeHeight) / zoom - halfNodeHeight;
     const reservedBottom = bounds.y + bounds.height + this.#faultLineDepth - margin.belowLogical;
     const screenBottom = bounds.y + this.#usableSize.height / zoom;
     const bottom = Math.max(reservedBottom, Math.min(preferredBottom, screenBottom));
@@ -238,11 +240,11 @@ export class CanvasState {
 
   /**
    * Returns the zoom at which the nodes fit on the screen in their default positions.
-   * @param depth additional height below them, in world units
+   * @param extraHeight additional height below them, in world units
    */
-  #getFitZoom(depth: number): number {
+  #getFitZoom(extraHeight: number): number {
     const { width, height } = this.layout.bounds;
-    return Math.min(1, this.#usableSize.width / width, this.#usableSize.height / (height + depth));
+    return Math.min(1, this.#usableSize.width / width, this.#usableSize.height / (height + extraHeight));
   }
 
   get #usableSize(): BoxSize {
@@ -285,16 +287,16 @@ export class CanvasState {
   fit(): { x: number; y: number; zoom: number } {
     const { bounds, nodeSize } = this.layout;
     // First find the rectangle around everything in world units, including nodes that the user has dragged away.
-    const xs = [...this.positions.values()].map((at) => at.x);
-    const ys = [...this.positions.values()].map((at) => at.y);
+    const xs = [...this.positions.values()].map((position) => position.x);
+    const ys = [...this.positions.values()].map((position) => position.y);
     const paddedHalfSize = { x: nodeSize.width / 2 + sideMargin, y: nodeSize.height / 2 + 24 };
     const left = Math.min(bounds.x, ...xs.map((x) => x - paddedHalfSize.x));
     const top = Math.min(bounds.y, ...ys.map((y) => y - paddedHalfSize.y));
     const right = Math.max(bounds.x + bounds.width, ...xs.map((x) => x + paddedHalfSize.x));
-    const faultLinesBottom =
-      this.#faultLineDepth === 0
-        ? -Infinity
-        : Math.max(this.lowerLayerTop, bounds.y + bounds.height + this.#faultLineDepth);
+    const hasFaultLines = this.#faultLineDepth !== 0;
+    const faultLinesBottom = hasFaultLines
+      ? Math.max(this.lowerLayerTop, bounds.y + bounds.height + this.#faultLineDepth)
+      : -Infinity;
     const bottom = Math.max(
       bounds.y + bounds.height,
       faultLinesBottom,
@@ -307,7 +309,8 @@ export class CanvasState {
     if (this.partitionPicture !== null) return { zoom: 1, x: 0, y: topInset };
     const fitZoom = Math.max(0.1, Math.min(1, width / (right - left), height / (bottom - top)));
     // Close to 100 %, shrink the margins instead of zooming out, because text is sharpest at 100 %.
-    const zoom = fitZoom > 0.985 ? 1 : fitZoom;
+    const isCloseToFullSize = fitZoom > 0.985;
+    const zoom = isCloseToFullSize ? 1 : fitZoom;
     return {
       zoom,
       x: (width - (right - left) * zoom) / 2 - left * zoom,
@@ -315,7 +318,10 @@ export class CanvasState {
     };
   }
 
-  /** The height in CSS pixels that is reserved at the top for the view switch or a collapsed incident. */
+  /**
+   * The height in CSS pixels that is reserved for a bar at the top, which has the switch to the network diagram or the
+   * summary of an incident.
+   */
   get #topInset(): number {
     const hasBar = this.lab.recipe?.hasNetwork === true || this.lab.faults.all.length > 0;
     return hasBar ? 32 : 0;

@@ -24,7 +24,7 @@ export type CardState = 'running' | 'dead' | 'stopped' | 'paused' | 'cut' | 'sil
 
 /** Where a load balancer sends the clients of one database. */
 export interface CardRoute {
-  /** Short name of the database. */
+  /** The database's short name. */
   readonly short: string;
   /** The names of the target nodes, or `no server`, or `unknown`. */
   readonly to: string;
@@ -36,14 +36,13 @@ export interface CardMember {
   readonly status: string;
   /** Whether the node responds although its status is bad. */
   readonly respondsAnyway: boolean;
-  /** Whether the status is bad. */
   readonly isBad: boolean;
   readonly label: string;
 }
 
 /** The replication position of a node's replica, for a database with a primary and standbys. */
 export interface CardReplicationPosition {
-  /** The product's name for the counter of promotions, e.g. `timeline`. `term` is its value. */
+  /** The product's word for `term`, the counter of promotions, e.g. `timeline`. */
   readonly counterName: string;
   readonly term: string;
   /** The position in the log, as the product prints it. */
@@ -66,9 +65,10 @@ export interface NodeCardModel {
   readonly state: CardState;
   /** What happened to the node, and when, e.g. `killed`. Null while it runs normally. */
   readonly incident: {
-    /** Whether the incident's `words` can follow "was", as in "before it was killed". */
-    readonly isParticiple?: boolean;
+    /** The text to show, e.g. `killed` or `network cut`. */
     readonly words: string;
+    /** Whether that text can follow "was", as in "before it was killed". */
+    readonly isParticiple?: boolean;
     readonly since: number | null;
     /** How the time is phrased: `killed 5 s ago`, or `silent for 5 s`. */
     readonly mode: 'ago' | 'for';
@@ -80,18 +80,16 @@ export interface NodeCardModel {
   readonly mostUrgentRole: CardRole | null;
   /** The product's status of the node. Null in labs with several databases, whose cards have no room for it. */
   readonly memberStatus: CardMember | null;
-  /**
-   * The replication position. Null if the replica is unresponsive or counts no promotions, and in labs with several
-   * databases.
-   */
+  /** Null if the replica is unresponsive or has no term, and in labs with several databases. */
   readonly replicationPosition: CardReplicationPosition | null;
   /**
    * A summary of the product's objects (such as instances) that are specific to this node, or null if there are none.
    */
   readonly entitySummary: NodeEntitySummary | null;
-  /** The node's failure domain. Empty if all nodes share one. */
+  /** Empty if all nodes share one failure domain. */
   readonly domain: string;
   readonly footer: string;
+  /** The text at the right of the footer: the exit code or the version. */
   readonly footerEnd: string;
   /** Accessible name of the whole card. */
   readonly label: string;
@@ -118,16 +116,15 @@ export function buildNodeCards(
   const domains = mapFailureDomains(view.members);
   return new Map(
     view.nodes.map((node) => {
-      const roles = (node.auxiliary === undefined ? view.databases : []).map((database) => {
+      const isAuxiliary = node.auxiliary !== undefined;
+      const roles = (isAuxiliary ? [] : view.databases).map((database) => {
         const key = `${database.id} ${node.name}`;
         return buildCardRole(node, database, replicas.get(key), disagreeingReplicas.has(key));
       });
       const card = { ...buildCard(view, node, roles), domain: domains.get(node.name) ?? '' };
       const previousCard = previousCards.get(node.name);
-      return [
-        node.name,
-        previousCard !== undefined && JSON.stringify(previousCard) === JSON.stringify(card) ? previousCard : card,
-      ];
+      const isUnchanged = previousCard !== undefined && JSON.stringify(previousCard) === JSON.stringify(card);
+      return [node.name, isUnchanged ? previousCard : card];
     }),
   );
 }
@@ -148,10 +145,11 @@ function getCardState(view: LabView, node: NodeView, roles: readonly CardRole[])
     return isAwaitingJoin ? 'waiting' : 'silent';
   }
   const hasNotJoined = roles.length > 0 && roles.every((role) => role.kind === 'none' || role.kind === 'joining');
-  return hasNotJoined && node.client !== true ? 'waiting' : 'running';
+  const isClientOnly = node.client === true;
+  return hasNotJoined && !isClientOnly ? 'waiting' : 'running';
 }
 
-/** Describes what happened to a node in this state. A running node only has an incident if its disk is faulty. */
+/** Describes what happened to a node in this state. For a running node, only a disk fault is reported. */
 function describeIncident(node: NodeView, state: CardState): NodeCardModel['incident'] {
   switch (state) {
     case 'running':
@@ -200,23 +198,26 @@ function findMemberStatus(view: LabView, node: NodeView): CardMember | null {
   };
 }
 
-/** Returns the position of the node's replica. Null unless the lab has exactly one database, which has no votes. */
+/**
+ * Returns the position of the node's replica. Null unless the lab has exactly one database, of the primary/standby
+ * kind.
+ */
 function findReplicationPosition({ databases }: LabView, node: NodeView): CardReplicationPosition | null {
   const [database] = databases;
   const replica = database?.replicas.find((one) => one.node === node.name);
   if (databases.length !== 1 || database === undefined || hasVotes(database)) return null;
   if (replica?.answers !== true || replica.term === null) return null;
-  const { rank: formatRank, compared } = labWords.replication;
-  const name = database.traits.words.term;
+  const { rank: formatBytesBehind, compared } = labWords.replication;
+  const counterName = database.traits.words.term;
   const term = String(replica.term);
-  // How much this replica lacks compared with the others. It is only set while no replica is primary.
-  const missingAmount = replica.sync?.lacks;
-  const comparison = missingAmount === undefined ? null : formatRank(missingAmount);
-  const positionText = `${name} ${term}${replica.log === null ? '' : `, ${replica.log}`}`;
+  // How many bytes of log this replica lacks compared with the others. It is only set while no replica is primary.
+  const bytesBehind = replica.sync?.lacks;
+  const comparison = bytesBehind === undefined ? null : formatBytesBehind(bytesBehind);
+  const positionText = `${counterName} ${term}${replica.log === null ? '' : `, ${replica.log}`}`;
   let tone: FieldTone = 'plain';
-  if (missingAmount !== undefined) tone = missingAmount === 0 ? 'lead' : 'warn';
+  if (bytesBehind !== undefined) tone = bytesBehind === 0 ? 'lead' : 'warn';
   return {
-    counterName: name,
+    counterName,
     term,
     logPosition: replica.log,
     comparison,
@@ -229,12 +230,13 @@ function findReplicationPosition({ databases }: LabView, node: NodeView): CardRe
  * Lists where the load balancer sends each database's clients. Exactly one target is normal, and anything else gets a
  * warning tone.
  */
-function listBalancerRoutes({ entities }: LabView): readonly CardRoute[] {
-  const backends = (entities?.entities ?? []).filter(({ kind }) => kind === 'backend');
-  return backends.map(({ name, state, on, facts }): CardRoute => {
+function listBalancerRoutes({ entities: inventory }: LabView): readonly CardRoute[] {
+  const backends = (inventory?.entities ?? []).filter(({ kind }) => kind === 'backend');
+  return backends.map(({ name, state, on: placements, facts }): CardRoute => {
     const short = facts.find(({ id }) => id === 'database')?.value ?? name;
-    if (entities?.answers !== true || state === 'unknown') return { short, to: replicaKindLabels.unknown, tone: 'off' };
-    const nodes = on.map(({ node }) => node);
+    const isUnknown = inventory?.answers !== true || state === 'unknown';
+    if (isUnknown) return { short, to: replicaKindLabels.unknown, tone: 'off' };
+    const nodes = placements.map(({ node }) => node);
     if (nodes.length === 0) return { short, to: labWords.node.noServer, tone: 'warn' };
     return { short, to: formatList(nodes), tone: nodes.length === 1 ? 'lead' : 'warn' };
   });
@@ -248,6 +250,7 @@ function buildCard(view: LabView, node: NodeView, roles: readonly CardRole[]): O
   const state = getCardState(view, node, roles);
   const incident = describeIncident(node, state);
   const hasExited = state === 'dead' || state === 'stopped';
+  const isDown = hasExited || state === 'silent' || state === 'paused';
   const lastSeenAt = node.answers.observedAt;
   const lastSeenText = lastSeenAt === null ? '' : `last seen ${formatTimeOfDay(lastSeenAt)}`;
   const entitySummary = summariseNodeEntities(view.entities, node.name, view.nodes.length);
@@ -265,7 +268,7 @@ function buildCard(view: LabView, node: NodeView, roles: readonly CardRole[]): O
     memberStatus: findMemberStatus(view, node),
     replicationPosition: findReplicationPosition(view, node),
     entitySummary,
-    footer: hasExited || state === 'silent' || state === 'paused' ? lastSeenText : node.services.join(' · '),
+    footer: isDown ? lastSeenText : node.services.join(' · '),
     footerEnd: hasExited && node.exitCode !== null ? `exit ${String(node.exitCode)}` : formatShortVersion(node),
     label: [
       node.name,

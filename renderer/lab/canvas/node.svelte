@@ -92,28 +92,31 @@
     {:else}<Glyph
         kind={getRoleGlyph(card.mostUrgentRole)}
         size={14}
-        disagrees={card.mostUrgentRole.tone === 'warn'}
+        disagreesAboutLeader={card.mostUrgentRole.tone === 'warn'}
       />{/if}
   {:else if form === 'tile'}
     {#if card.state === 'dead'}<Mark kind="danger" size={14} />{:else if card.mostUrgentRole}<Glyph
         kind={getRoleGlyph(card.mostUrgentRole)}
         size={16}
-        disagrees={card.mostUrgentRole.tone === 'warn'}
+        disagreesAboutLeader={card.mostUrgentRole.tone === 'warn'}
       />{/if}
     <b class="cut" class:lead={card.mostUrgentRole?.tone === 'lead'}>{id}</b>
     <span class="corner">
-      {#if faultNumber !== null}<FaultNumber number={faultNumber} />{/if}<NodeTag {tag} whole={false} />
+      {#if faultNumber !== null}<FaultNumber number={faultNumber} />{/if}<NodeTag {tag} hasRoomForText={false} />
     </span>
-    {#if card.entitySummary !== null && lab.layers.logical}<NodeEntityCount holds={card.entitySummary} />{/if}
+    {#if card.entitySummary !== null && lab.layers.logical}<NodeEntityCount entities={card.entitySummary} />{/if}
   {:else}
-    <NodeHead {card} {tag} fault={faultNumber} whole={isFullCard} />
+    <NodeHead {card} {tag} {faultNumber} isFullSize={isFullCard} />
     <!-- The classes share out the row's width: `beside` if it has a member status, `counted` if it has a position. -->
     <div class="roles" class:beside={card.memberStatus !== null} class:counted={positionField !== null}>
-      {#each card.roles as role (role.id)}<NodeRole node={id} {role} worded={showsRoleNames} />{/each}
+      {#each card.roles as role (role.id)}<NodeRole node={id} {role} showsRoleName={showsRoleNames} />{/each}
       {#if lab.view?.concealed}<span class="concealed dim t12">{pageWords.challenge.roleHidden}</span>{/if}
       {#each card.routes as route (route.short)}<NodeRoute {route} />{/each}
-      {#if positionField !== null}<NodeReplicationPosition history={positionField} whole={isFullCard} />{/if}
-      {#if card.memberStatus !== null}<NodeMember member={card.memberStatus} whole={isFullCard} />{/if}
+      {#if positionField !== null}<NodeReplicationPosition
+          position={positionField}
+          hasRoomForDetail={isFullCard}
+        />{/if}
+      {#if card.memberStatus !== null}<NodeMember member={card.memberStatus} hasRoomForFullText={isFullCard} />{/if}
     </div>
     {#if isFullCard}
       <footer><span class="cut" title={footer}>{footer}</span><span>{card.footerEnd}</span></footer>

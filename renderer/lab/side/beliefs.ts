@@ -18,7 +18,8 @@ export interface LeaderBelief {
   readonly state: 'answers' | 'asking' | 'silent' | 'gone' | 'none';
   /**
    * The text of the cell: `itself`, `nobody` or a node's name. For a leaderless database, it says whether the node is
-   * in the group. Null if the node is unresponsive, or is a non-voting replica that does not know the leader.
+   * in the group of servers. Null if the node is unresponsive, or is a non-voting replica that does not know the
+   * leader.
    */
   readonly text: string | null;
   /** The name of the leader according to this node, even if that is the node itself. Null if it reports none. */
@@ -37,7 +38,7 @@ const hasData = (replica: Replica): boolean => !['none', 'spare', 'joining'].inc
 const isResponding = (replica: Replica): boolean =>
   hasData(replica) && !['unknown', 'gone', 'stopped', 'frozen'].includes(replica.kind) && replica.answers;
 
-/** Returns the node that a replica considers the leader, or an empty string. */
+/** Returns the node that a replica considers the leader, or an empty string if it knows none. */
 function getBelievedLeader(replica: Replica): string {
   if (replica.leads === true || replica.kind === 'leader') return replica.node;
   return replica.leader ?? '';
@@ -47,12 +48,12 @@ function getBelievedLeader(replica: Replica): string {
  * Finds the replica that claims to lead or, of several, the one with the highest term. Returns null if there is none.
  */
 function findClaimant(database: DatabaseView): Replica | null {
-  return database.replicas
-    .filter((replica) => isResponding(replica) && getBelievedLeader(replica) === replica.node)
-    .reduce<Replica | null>(
-      (best, replica) => (best !== null && (best.term ?? 0) >= (replica.term ?? 0) ? best : replica),
-      null,
-    );
+  let best: Replica | null = null;
+  for (const replica of database.replicas) {
+    const claimsToLead = isResponding(replica) && getBelievedLeader(replica) === replica.node;
+    if (claimsToLead && (best === null || (replica.term ?? 0) > (best.term ?? 0))) best = replica;
+  }
+  return best;
 }
 
 function getUnresponsiveState(replica: Replica): LeaderBelief['state'] {
@@ -66,7 +67,10 @@ function formatLeaderName(believedLeaderName: string, replica: Replica): string 
   return believedLeaderName === replica.node ? words.itself : believedLeaderName;
 }
 
-/** Builds the cell for a leaderless database, in which a server only knows whether it belongs to the group. */
+/**
+ * Builds the cell for a leaderless database. Its servers form a group of equals, and each only knows whether it belongs
+ * to that group.
+ */
 function buildGroupBelief(replica: Replica): LeaderBelief {
   const { node, kind, term, observedAt } = replica;
   const belief = { node, observedAt, leader: null };
@@ -92,29 +96,30 @@ function buildGroupBelief(replica: Replica): LeaderBelief {
  */
 export function listLeaderBeliefs(database: DatabaseView): readonly LeaderBelief[] {
   if (database.traits.leaderless === true) return database.replicas.map(buildGroupBelief);
-  const usesQuorum = hasVotes(database);
+  const hasElections = hasVotes(database);
   const { leaders, leader: quorumLeader } = getQuorum(database);
-  // Prefer the leader that `getQuorum` reports, because terms do not always decide. For example, both sides of a cut
-  // can have a leader, and then the one that clients can reach counts.
-  const leader =
+  // Prefer the leader that `getQuorum` reports, because the highest term does not always decide. For example, both
+  // sides of a partition can have a leader, and then the one that clients can reach counts.
+  const actualLeader =
     database.replicas.find((replica) => replica.node === quorumLeader && isResponding(replica)) ??
     findClaimant(database);
   return database.replicas.map((replica): LeaderBelief => {
     const responds = isResponding(replica);
     const believedLeader = getBelievedLeader(replica);
-    // In a database with votes, a replica is wrong if it names a node other than the actual leader. If it names nobody,
-    // or there is no actual leader, only a replica with a vote counts as wrong.
-    const isWrongWithVotes =
-      leader !== null && believedLeader !== '' ? believedLeader !== leader.node : replica.votes !== false;
-    // Without votes, a replica is wrong if it is out of sync or one of several primaries.
-    const isOutOfSync = !usesQuorum && getReplicationStatus(replica, database)?.state === 'outOfSync';
+    const namesLeader = believedLeader !== '';
+    // In a database with elections, a replica is wrong if it names a node other than the actual leader. If the two
+    // cannot be compared, only a replica with a vote counts as wrong.
+    const isWrongAboutElectedLeader =
+      actualLeader !== null && namesLeader ? believedLeader !== actualLeader.node : replica.votes !== false;
+    // Without elections, a replica is wrong if it is out of sync or one of several primaries.
+    const isOutOfSync = !hasElections && getReplicationStatus(replica, database)?.state === 'outOfSync';
     const isOneOfSeveralPrimaries = leaders.length > 1 && leaders.includes(replica.node);
-    const isWrong = usesQuorum ? isWrongWithVotes : isOutOfSync || isOneOfSeveralPrimaries;
+    const isWrong = hasElections ? isWrongAboutElectedLeader : isOutOfSync || isOneOfSeveralPrimaries;
     return {
       node: replica.node,
       state: responds ? 'answers' : getUnresponsiveState(replica),
       text: responds ? formatLeaderName(believedLeader, replica) : null,
-      leader: responds && believedLeader !== '' ? believedLeader : null,
+      leader: responds && namesLeader ? believedLeader : null,
       term: responds ? replica.term : null,
       isCandidate: responds && replica.kind === 'candidate',
       observedAt: replica.observedAt,
@@ -123,7 +128,7 @@ export function listLeaderBeliefs(database: DatabaseView): readonly LeaderBelief
   });
 }
 
-const formatTerm = (term: number | null): string => (term === null ? '' : words.inTerm(term));
+const formatTermSuffix = (term: number | null): string => (term === null ? '' : words.inTerm(term));
 
 /**
  * Explains what is wrong in a database with a primary and standbys: a split brain, no reachable primary, or standbys
@@ -146,18 +151,16 @@ function explainReplication(database: DatabaseView): string | null {
   return sentences.length === 0 ? null : sentences.join(' ');
 }
 
-/** Explains a leaderless database: which nodes are `outside` its group, and how many votes it has and needs. */
-function explainGroup(database: DatabaseView, outside: readonly string[]): string {
-  const { voting, needed } = getQuorum(database);
-  const outsideSentences = outside.length === 0 ? [] : [words.areOutside(outside)];
-  return [...outsideSentences, words.group(database.short, voting.length, needed)].join(' ');
+/** Explains a leaderless database: which nodes are outside its group, and how many votes it has and needs. */
+function explainGroup(database: DatabaseView, outsideNodes: readonly string[]): string {
+  const { voting, needed: neededVotes } = getQuorum(database);
+  const outsideSentences = outsideNodes.length === 0 ? [] : [words.areOutside(outsideNodes)];
+  return [...outsideSentences, words.group(database.short, voting.length, neededVotes)].join(' ');
 }
 
 /**
  * Explains in sentences why the replicas of a database disagree. Returns null if they agree, or if some have not
- * responded yet. A database without votes has its own explanation, and so has a leaderless database, even if its
- * replicas agree. Otherwise the text depends on whether some node is the actual leader: if so it names the outdated
- * nodes, and if not it describes the election.
+ * responded yet. A leaderless database is explained even if its replicas agree.
  */
 export function explainDisagreement(database: DatabaseView): string | null {
   const beliefs = listLeaderBeliefs(database).filter((belief) => belief.state !== 'none');
@@ -185,8 +188,8 @@ export function explainDisagreement(database: DatabaseView): string | null {
     const highestTerm = Math.max(...candidates.map((belief) => belief.term ?? 0));
     sentences.push(words.ask(listNodes(candidates), highestTerm));
   }
-  const { needed } = getQuorum(database);
-  sentences.push(responding.length < needed ? words.tooFew(responding.length, needed) : words.higherWins);
+  const { needed: neededVotes } = getQuorum(database);
+  sentences.push(responding.length < neededVotes ? words.tooFew(responding.length, neededVotes) : words.higherWins);
   return sentences.join(' ');
 }
 
@@ -201,9 +204,12 @@ function explainOutdatedNodes(
   claimants: readonly LeaderBelief[],
   actualLeader: LeaderBelief,
 ): string {
-  const term = formatTerm(actualLeader.term);
-  if (claimants.length > 1) return words.claims(listNodes(claimants), `${actualLeader.node}${term}`);
-  const first = disagreeing[0];
-  const namedLeader = first === undefined || first.leader === null ? null : `${first.text}${formatTerm(first.term)}`;
-  return words.behind(listNodes(disagreeing), namedLeader, words.leads(actualLeader.node, term));
+  const termSuffix = formatTermSuffix(actualLeader.term);
+  if (claimants.length > 1) return words.claims(listNodes(claimants), `${actualLeader.node}${termSuffix}`);
+  const firstDisagreeing = disagreeing[0];
+  const namedLeader =
+    firstDisagreeing === undefined || firstDisagreeing.leader === null
+      ? null
+      : `${firstDisagreeing.text}${formatTermSuffix(firstDisagreeing.term)}`;
+  return words.behind(listNodes(disagreeing), namedLeader, words.leads(actualLeader.node, termSuffix));
 }

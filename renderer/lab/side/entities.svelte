@@ -81,10 +81,10 @@
 {/snippet}
 
 {#if shownEntities.length > 0 || node === undefined}
-  <Section {title} old={isStale}>
+  <Section {title} {isStale}>
     {#snippet note()}
       {#if isStale && entities.observedAt !== null}{labWords.past.lastKnown(entities.observedAt, null)}
-      {:else}{entities.source}<Age at={entities.observedAt} dot late={60_000} />{/if}
+      {:else}{entities.source}<Age observedAt={entities.observedAt} hasLeadingSeparator overdueAfterMs={60_000} />{/if}
     {/snippet}
     {#if entities.observedAt === null}<p class="sub">{words.noResponseYet(entities.source)}</p>
     {:else if shownEntities.length === 0}<p class="sub">{words.none}</p>{/if}

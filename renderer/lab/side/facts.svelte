@@ -1,7 +1,7 @@
 <script lang="ts" module>
   /**
-   * A name and its value in the side panel. `plain` marks a value as prose. Other values are literal text that can be
-   * typed or was printed by a program.
+   * A name and its value in the side panel. Unless `isProse` is set, the value is literal text that can be typed or was
+   * printed by a program.
    */
   export interface Fact {
     readonly name: string;
@@ -20,15 +20,15 @@
   /** A definition list of names and values, used throughout the side panel. */
   interface Props {
     facts: readonly Fact[];
-    /** Further facts, which are collapsed until the user expands them. */
-    more?: readonly Fact[];
+    /** Further facts, which are hidden until the user expands them. */
+    collapsedFacts?: readonly Fact[];
   }
-  let { facts, more = [] }: Props = $props();
+  let { facts, collapsedFacts = [] }: Props = $props();
 </script>
 
-{#snippet list(shown: readonly Fact[])}
+{#snippet factList(listedFacts: readonly Fact[])}
   <dl>
-    {#each shown as fact, index (index)}
+    {#each listedFacts as fact, index (index)}
       <dt><WholeWords text={fact.name} /></dt>
       <dd class:plain={fact.plain}>
         {#if fact.plain}<Unbroken text={fact.value} />{:else}<WholeWords text={fact.value} />{/if}
@@ -38,11 +38,11 @@
   </dl>
 {/snippet}
 
-{@render list(facts)}
-{#if more.length > 0}
+{@render factList(facts)}
+{#if collapsedFacts.length > 0}
   <details>
-    <summary>{words.common.numberMore(more.length)}</summary>
-    {@render list(more)}
+    <summary>{words.common.numberMore(collapsedFacts.length)}</summary>
+    {@render factList(collapsedFacts)}
   </details>
 {/if}
 

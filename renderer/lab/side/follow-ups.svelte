@@ -13,14 +13,14 @@
    */
   interface Props {
     /** How the lab was created, including its follow-up actions and their states. */
-    made: LabOrigin;
+    origin: LabOrigin;
     /**
-     * Continues from an action, counted from 1. Passing one more than the number of actions skips all unfinished ones.
-     * Null while a run is changing the lab.
+     * Continues from the action with this number, counted from 1. A number after the last action skips all unfinished
+     * ones. Null while a run is changing the lab.
      */
-    onContinue: ((from: number) => void) | null;
+    onContinue: ((actionNumber: number) => void) | null;
   }
-  let { made, onContinue }: Props = $props();
+  let { origin, onContinue }: Props = $props();
   const words = labWords.made;
   const marks: Readonly<Record<FollowUpState, MarkKind>> = {
     todo: 'todo',
@@ -29,35 +29,31 @@
     left: 'stopped',
     unknown: 'warn',
   };
-  const formatTitle = ({ title, on, with: settings }: FollowUp): string =>
-    pageWords.options.nextAction(title, on, settings);
-  // `left` means skipped.
-  const isUnfinished = ({ state }: FollowUp): boolean => state !== 'done' && state !== 'left';
+  const formatTitle = ({ title, on: node, with: settings }: FollowUp): string =>
+    pageWords.options.nextAction(title, node, settings);
+  const isSkipped = ({ state }: FollowUp): boolean => state === 'left';
+  const isUnfinished = (followUp: FollowUp): boolean => followUp.state !== 'done' && !isSkipped(followUp);
 </script>
 
-{#if made.error !== null}
-  <Section title={words.after}><p class="sub">{words.notKnown} {made.error.message}</p></Section>
-{:else if made.hasPendingFollowUps}
+{#if origin.error !== null}
+  <Section title={words.after}><p class="sub">{words.notKnown} {origin.error.message}</p></Section>
+{:else if origin.hasPendingFollowUps}
   <Section title={words.after} note={words.kept}>
     <ol>
-      {#each made.followUps as action, index (index)}
+      {#each origin.followUps as action, index (index)}
         {@const title = formatTitle(action)}
         <li>
           <Mark kind={marks[action.state]} size={14} />
           <span class="what">
-            <b class:over={!isUnfinished(action)}>{title}</b>
-            <span class="state" class:open={action.state === 'begun' || action.state === 'unknown'}>
+            <b class:finished={!isUnfinished(action)}>{title}</b>
+            <span class="state" class:uncertain={action.state === 'begun' || action.state === 'unknown'}>
               {words.states[action.state]}
             </span>
           </span>
           {#if isUnfinished(action) && onContinue !== null}
             {@const wasStarted = action.state === 'begun'}
-            <Button
-              small
-              title={(wasStarted ? words.againName : words.fromName)(title)}
-              aria-label={(wasStarted ? words.againName : words.fromName)(title)}
-              onclick={() => onContinue(index + 1)}
-            >
+            {@const tooltip = wasStarted ? words.againName(title) : words.fromName(title)}
+            <Button small title={tooltip} aria-label={tooltip} onclick={() => onContinue(index + 1)}>
               {wasStarted ? words.again : words.from}
             </Button>
           {/if}
@@ -66,7 +62,7 @@
     </ol>
     {#if onContinue !== null}
       <div class="leave">
-        <Button small kind="quiet" onclick={() => onContinue(made.followUps.length + 1)}>{words.leave}</Button>
+        <Button small kind="quiet" onclick={() => onContinue(origin.followUps.length + 1)}>{words.leave}</Button>
       </div>
     {/if}
   </Section>
@@ -100,7 +96,7 @@
     font-weight: var(--strong);
     overflow-wrap: anywhere;
   }
-  b.over {
+  b.finished {
     color: var(--ink-2);
     font-weight: var(--regular);
   }
@@ -108,7 +104,7 @@
     color: var(--ink-3);
     font-size: 11px;
   }
-  .state.open {
+  .state.uncertain {
     color: var(--warn);
   }
   li > :global(button) {

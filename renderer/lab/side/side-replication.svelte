@@ -43,7 +43,7 @@
 {#each link.streams as stream (stream.database.id)}
   {@const stages = stream.state === 'up' ? (stream.sync.lag?.stages ?? []) : []}
   <Section title={stream.database.title}>
-    {#snippet note()}<Age at={stream.replica.observedAt} />{/snippet}
+    {#snippet note()}<Age observedAt={stream.replica.observedAt} />{/snippet}
     <Facts facts={listStreamFacts(stream, isPast)} />
     {#if stages.length > 0}
       <table>

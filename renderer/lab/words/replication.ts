@@ -7,12 +7,12 @@ export const replicationWords = {
     layer: 'Replication',
     links: 'Replication links',
     ends: (from: string | null, to: string) => `${from ?? 'no source'} → ${to}`,
-    spoken: (from: string | null, to: string, how: string) =>
-      `Replication ${from === null ? '' : `from ${from} `}to ${to}: ${how}`,
+    spoken: (from: string | null, to: string, description: string) =>
+      `Replication ${from === null ? '' : `from ${from} `}to ${to}: ${description}`,
     states: { up: 'connected', down: 'down', ignored: 'not in sync', unknown: 'unknown' },
     was: (mode: string) => `was ${mode}`,
     noLag: 'no lag',
-    behind: (how: string) => `${how} behind`,
+    behind: (amount: string) => `${amount} behind`,
     impaired: {
       unreachable: 'unreachable',
       behind: 'stalled',
@@ -23,7 +23,7 @@ export const replicationWords = {
     } satisfies Record<Impairment['cause'], string>,
     ended: (node: string) => `the server on ${node} is not running`,
     silent: (node: string) => `${node} does not respond`,
-    rank: (lacks: number) => (lacks === 0 ? 'most up to date' : `${formatLogSize(lacks)} behind`),
+    rank: (bytesBehind: number) => (bytesBehind === 0 ? 'most up to date' : `${formatLogSize(bytesBehind)} behind`),
     amongCopies: 'Among copies',
     compared: 'Compared with the other copies that respond',
     legend: { sync: 'commits wait', async: 'async', down: 'down' },

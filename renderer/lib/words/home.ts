@@ -12,8 +12,8 @@ export const homeWords = {
     deployButton: 'Deploy',
     deployName: (recipe: string) => `Deploy ${recipe}`,
     options: 'Options…',
-    nodes: (number: number) => formatCountWithNoun(number, 'node'),
-    deploys: (nodes: number) => `Deploy ${formatCountWithNoun(nodes, 'node')} with the default settings`,
+    nodes: (count: number) => formatCountWithNoun(count, 'node'),
+    deploys: (nodeCount: number) => `Deploy ${formatCountWithNoun(nodeCount, 'node')} with the default settings`,
     groups: {
       networks: 'Virtual switches and routers',
       databases: 'Databases',
@@ -24,9 +24,9 @@ export const homeWords = {
     filterLabs: 'Filter labs',
     noRecipeMatches: (filter: string) => `No recipe matches "${filter}".`,
     noLabMatches: (filter: string) => `No lab matches "${filter}".`,
-    /** The status of a recipe's image. It is empty for the normal state. */
+    /** The status of a recipe's image. Nothing is shown if it is ready or unknown. */
     image: { ready: '', 'to-build': 'image not built yet', building: 'building image…', unknown: '' },
-    /** The image of a recipe folder is never built in the background. */
+    /** For a recipe folder, whose image is never built in the background. */
     imageLater: 'built on first use',
     imageFailed: 'Image build failed',
     imageFailedOf: (recipe: string) => `Image build of ${recipe} failed`,
@@ -41,10 +41,10 @@ export const homeWords = {
       active: 'accepts writes',
       standby: 'standby',
     },
-    running: (number: number) => `${number} running`,
-    needsAttention: (number: number) => `${number} ${number === 1 ? 'needs' : 'need'} attention`,
-    stopped: (number: number) => `${number} stopped`,
-    changing: (number: number) => `${number} changing`,
+    running: (count: number) => `${count} running`,
+    needsAttention: (count: number) => `${count} ${count === 1 ? 'needs' : 'need'} attention`,
+    stopped: (count: number) => `${count} stopped`,
+    changing: (count: number) => `${count} changing`,
     results: 'Results and snapshots',
     importFile: 'Import…',
     noLabs: 'No labs yet',
@@ -58,7 +58,7 @@ export const homeWords = {
       'This is an experiment, which runs on a lab. Open the lab, and choose "Run an experiment…" in its Break menu.',
     cannotImport: (file: string) => `Cannot import ${file}`,
     fileTooLarge: (maxKiB: number) => `The file is larger than ${maxKiB} KiB.`,
-    mistakes: (number: number) => `${formatCountWithNoun(number, 'mistake')}. Nothing was created.`,
+    mistakes: (count: number) => `${formatCountWithNoun(count, 'mistake')}. Nothing was created.`,
     correctHere: 'Correct it here…',
     similarLab: (recipe: string) => `Deploy ${recipe}…`,
     noRecipes: 'Cannot load the recipes',
@@ -71,9 +71,9 @@ export const homeWords = {
 
   row: {
     of: (owner: string) => `by ${owner}`,
-    on: (place: string) => `on ${place}`,
+    on: (target: string) => `on ${target}`,
     created: (age: string) => `created ${age}`,
-    someRunning: (running: number, all: number) => `${running} of ${all} nodes running`,
+    someRunning: (running: number, total: number) => `${running} of ${total} nodes running`,
     allStopped: 'Roles are unknown while the lab is stopped.',
     engineAway: 'The container engine is not responding.',
     nodeIs: {
@@ -85,7 +85,7 @@ export const homeWords = {
       unreachable: (nodes: string) => `The state of ${nodes} is unknown: the engine did not respond.`,
     },
     mayRun: 'They may still be running.',
-    others: (running: number, all: number) => `${running} of ${all} nodes ${running === 1 ? 'is' : 'are'} running.`,
+    others: (running: number, total: number) => `${running} of ${total} nodes ${running === 1 ? 'is' : 'are'} running.`,
     incomplete: 'The lab is incomplete.',
     partlyRestored: (snapshot: string) => `Only partly restored to ${snapshot}.`,
     restoreStopped: 'The restore was interrupted.',
@@ -98,7 +98,7 @@ export const homeWords = {
     noResponse: 'Not all nodes responded at the last check.',
     noResponseYet: 'No response yet.',
     checked: (age: string) => `Checked ${age}.`,
-    step: (at: number, all: number) => `Step ${at} of ${all}.`,
+    step: (stepNumber: number, total: number) => `Step ${stepNumber} of ${total}.`,
     open: 'Open',
     show: 'Show',
     start: 'Start',
@@ -113,7 +113,6 @@ export const homeWords = {
     title: (recipe: string) => `Deploy ${recipe}`,
     fromFile: (file: string) => `Filled in from ${file}. Nothing is created until you choose Deploy.`,
     similar: (file: string) => `The lab most similar to ${file}. Nothing is created until you choose Deploy.`,
-    /** A validation error in a multi-line text, with its line number. */
     inLine: (line: number, text: string) => `Line ${line}: ${text}`,
     fromLink: 'Filled in from a link. Nothing is created until you choose Deploy.',
     name: 'Name',
@@ -126,14 +125,15 @@ export const homeWords = {
     nodesHelp: (min: number, max: number) => `${min} to ${max}`,
     memory: 'Memory per node',
     memoryHelp: (defaultMiB: number) => `Default: ${defaultMiB} MiB. A limit, not a reservation.`,
-    showMistake: (fields: number) => (fields === 1 ? 'Show the mistake' : `Show the first of ${fields} mistakes`),
+    showMistake: (errorCount: number) =>
+      errorCount === 1 ? 'Show the mistake' : `Show the first of ${errorCount} mistakes`,
     afterDeploy: 'After the deploy:',
     nextAction: (title: string, node: string | undefined, settings: Readonly<Record<string, unknown>>) =>
       [
         `${title}${node === undefined ? '' : ` on ${node}`}`,
         ...Object.entries(settings).map(([key, value]) => `${key} ${String(value)}`),
       ].join(', '),
-    more: (number: number) => formatCountWithNoun(number, 'more setting'),
+    more: (count: number) => formatCountWithNoun(count, 'more setting'),
     privileges: 'Container privileges',
     wouldGet: 'If turned on, the containers also get:',
     get: 'The containers also get:',

@@ -34,20 +34,20 @@ export const variableNameShape = wordShape(
 
 /** The largest magnitude of an integer setting. Bash computes with 64 bits, so a script can still multiply it. */
 const maxInteger = 1e12;
-const valueText = transformShape(settingValue, String);
+const valueTextShape = transformShape(settingValue, String);
 /** The shape of `min` and `max`. They stay text until the unit of their setting is known. */
-const limitShape = { ...valueText, description: 'number', schema: { type: ['integer', 'string'] } };
-const choiceValue = wordShape('choice', /^[\w.+:/-]{1,40}$/, 'letters, digits and `_.+:/-`');
+const limitShape = { ...valueTextShape, description: 'number', schema: { type: ['integer', 'string'] } };
+const choiceValueShape = wordShape('choice', /^[\w.+:/-]{1,40}$/, 'letters, digits and `_.+:/-`');
 const choiceCountLimits = { max: 20, min: 1 } as const;
 
-const settingKeys = section(
+const settingKeysShape = section(
   'a setting',
   {
     type: required(
       enumShape('integer', 'boolean', 'choice', 'text'),
       'One of `integer`, `boolean`, `choice` and `text`. A `boolean` reaches scripts as `true` or `false`.',
     ),
-    default: required(valueText, 'The value if the user sets none.'),
+    default: required(valueTextShape, 'The value if the user sets none.'),
     title: optional(lineShape(60), null, 'The label of the setting in forms. Default: its name.'),
     help: optional(lineShape(300), '', 'Explains what the setting changes.'),
     min: optional(limitShape, null, 'For `integer`: the smallest value. Default: 0.'),
@@ -62,7 +62,7 @@ const settingKeys = section(
       'For `integer`: the unit, e.g. `ms`. With a unit of time, size or rate, users can also write values in other units.',
     ),
     choices: optional(
-      choicesShape(),
+      buildChoicesShape(),
       null,
       'Required for `choice`: a list of values, or a map from each value to its title.',
     ),
@@ -71,25 +71,23 @@ const settingKeys = section(
   },
   { synonyms: { description: 'help', minimum: 'min', maximum: 'max', options: 'choices', enum: 'choices' } },
 );
+type SettingWithTextLimits = typeof settingKeysShape.placeholder;
 
 /** The shape of `choices`, which yields `[value, title]` pairs. In a plain list, each value is its own title. */
-function choicesShape(): YamlShape<readonly (readonly [string, string])[]> {
-  const valueList = transformShape(listShape(choiceValue, 'a list', choiceCountLimits), (choiceValues) =>
-    choiceValues.map((one) => [one, one] as const),
+function buildChoicesShape(): YamlShape<readonly (readonly [string, string])[]> {
+  const valueListShape = transformShape(listShape(choiceValueShape, 'a list', choiceCountLimits), (choiceValues) =>
+    choiceValues.map((value) => [value, value] as const),
   );
-  const titlesByValue = mapShape(choiceValue, lineShape(60), 'a list or map', choiceCountLimits);
+  const titlesByValueShape = mapShape(choiceValueShape, lineShape(60), 'a list or map', choiceCountLimits);
   return {
-    ...shortOrLong(valueList, titlesByValue),
+    ...shortOrLong(valueListShape, titlesByValueShape),
     description: 'list or map',
-    read: (tree, location) => (tree.kind === 'list' ? valueList : titlesByValue).read(tree, location),
+    read: (tree, location) => (tree.kind === 'list' ? valueListShape : titlesByValueShape).read(tree, location),
   };
 }
 
-/**
- * A setting as written in the file, except that its limits are numbers. `keys.placeholder` supplies the type of each
- * key.
- */
-type WrittenSetting = Omit<typeof settingKeys.placeholder, 'min' | 'max'> & {
+/** A setting as written in the file, except that `min` and `max` are parsed into numbers. */
+type WrittenSetting = Omit<SettingWithTextLimits, 'min' | 'max'> & {
   readonly min: number | null;
   readonly max: number | null;
 };
@@ -103,7 +101,10 @@ const typesAllowingKey = {
   required: ['text'],
 };
 
-/** Converts a setting as written in `recipe.yaml` to a `Parameter`, filling in the defaults. */
+/**
+ * Converts a setting as written in `recipe.yaml` to its definition in the model (a `Parameter`), filling in the
+ * defaults.
+ */
 function toParameter(key: string, written: WrittenSetting): Parameter {
   const commonFields = {
     key,
@@ -141,36 +142,34 @@ function toParameter(key: string, written: WrittenSetting): Parameter {
 
 /**
  * Checks the keys of a setting against each other: its type allows them, the required ones exist, and the default is
- * valid. `findings` collects the validation errors.
+ * valid. Errors are added to `findings`.
  */
 function checkSetting(written: WrittenSetting, { path, findings }: ValueLocation): void {
-  const refuse = (key: string, message: string, fix: string) =>
+  const reportError = (key: string, message: string, fix: string) =>
     findings.reportUnreadable([...path, key], findings.getPosition([...path, key]), [message, fix]);
   const { type, min, max, choices } = written;
   for (const [key, types] of Object.entries(typesAllowingKey))
     if (written[key as keyof typeof typesAllowingKey] !== null && !types.includes(type))
-      refuse(key, `A setting of the type \`${type}\` has no \`${key}\`.`, 'Remove it.');
+      reportError(key, `A setting of the type \`${type}\` has no \`${key}\`.`, 'Remove it.');
   if (type === 'integer' && max === null)
-    return refuse('max', 'A setting of the type `integer` needs `max`.', 'Add the largest value that works.');
+    return reportError('max', 'A setting of the type `integer` needs `max`.', 'Add the largest value that works.');
   if (type === 'choice' && choices === null)
-    return refuse('choices', 'A setting of the type `choice` needs `choices`.', 'Add `choices: [one, other]`.');
+    return reportError('choices', 'A setting of the type `choice` needs `choices`.', 'Add `choices: [one, other]`.');
   if (max !== null && max < (min ?? 0))
-    return refuse('max', `\`max\` is below ${min ?? 0}.`, 'Raise it, or set `min`.');
-  // Allow an empty default even for a required text, since the user then has to fill it in.
-  const parsed =
-    type === 'text' && written.default === '' ? null : parseSettingValue(written.default, toParameter('', written));
-  if (parsed !== null && 'reason' in parsed) refuse('default', `The default ${parsed.reason}.`, parsed.fix);
+    return reportError('max', `\`max\` is below ${min ?? 0}.`, 'Raise it, or set `min`.');
+  // An empty default is allowed even for a required text, since the user then has to fill it in.
+  if (type === 'text' && written.default === '') return;
+  const parsed = parseSettingValue(written.default, toParameter(/* key */ '', written));
+  if ('reason' in parsed) reportError('default', `The default ${parsed.reason}.`, parsed.fix);
 }
 
 /**
- * The shape (parser and schema) of one setting. It reads the keys, parses `min` and `max` in the setting's unit, and
- * then checks the keys against each other. The second argument of `refineShape` is the placeholder for a setting that
- * cannot be read. `location.findings` collects the validation errors, and `wasRead` is false for a value that was
- * replaced by a placeholder.
+ * The shape of one setting. It reads the keys, parses `min` and `max` in the setting's unit, and then checks the keys
+ * against each other. Values that could not be read already have an error, and are not checked again.
  */
-const setting = refineShape<typeof settingKeys.placeholder, WrittenSetting>(
-  settingKeys,
-  { ...settingKeys.placeholder, min: null, max: null },
+const settingShape = refineShape<SettingWithTextLimits, WrittenSetting>(
+  settingKeysShape,
+  /* result if unreadable */ { ...settingKeysShape.placeholder, min: null, max: null },
   (withTextLimits, location) => {
     const readLimit = (key: 'min' | 'max') => {
       const text = withTextLimits[key];
@@ -187,9 +186,9 @@ const setting = refineShape<typeof settingKeys.placeholder, WrittenSetting>(
   },
 );
 
-/** The schema of the key `settings` of a recipe or an action. */
+/** The shape of the key `settings` of a recipe or an action. */
 export const settingDeclarationsShape: YamlShape<readonly Parameter[]> = transformShape(
-  mapShape(variableNameShape, setting, 'settings by name', { max: 30 }),
+  mapShape(variableNameShape, settingShape, 'settings by name', { max: 30 }),
   (settingEntries) => settingEntries.map(([key, written]) => toParameter(key, written)),
 );
 
@@ -198,7 +197,7 @@ export function parseSettingValue(
   text: string,
   parameter: Parameter,
 ): { readonly value: Setting } | { readonly reason: string; readonly fix: string } {
-  const mustBe = (what: string, fix: string) => ({ reason: `must be ${what}, not "${sanitiseInput(text)}"`, fix });
+  const invalid = (what: string, fix: string) => ({ reason: `must be ${what}, not "${sanitiseInput(text)}"`, fix });
   switch (parameter.type) {
     case 'integer': {
       const parsed = parseAmount(text, parameter);
@@ -206,20 +205,20 @@ export function parseSettingValue(
     }
     case 'boolean': {
       const value = parseBooleanWord(text);
-      return value === undefined ? mustBe('true or false', 'Write `true` or `false`.') : { value };
+      return value === undefined ? invalid('true or false', 'Write `true` or `false`.') : { value };
     }
     case 'choice': {
       const values = parameter.choices.map(({ value }) => value);
       return values.includes(text)
         ? { value: text }
-        : mustBe('one of the choices', suggestKnownWord(text, values, 'They are'));
+        : invalid('one of the choices', suggestKnownWord(text, values, 'They are'));
     }
     case 'text':
       if (/[\t\n]/.test(text) || findHiddenCharacter(text) !== -1)
-        return mustBe('one line without control characters', 'Remove them: they could break a configuration file.');
-      if (text === '' && parameter.required) return mustBe('a text', 'The setting is `required`.');
+        return invalid('one line without control characters', 'Remove them: they could break a configuration file.');
+      if (text === '' && parameter.required) return invalid('a text', 'The setting is `required`.');
       return text.length > parameter.max
-        ? mustBe(`at most ${parameter.max} characters`, 'Raise `max`.')
+        ? invalid(`at most ${parameter.max} characters`, 'Raise `max`.')
         : { value: text };
   }
 }

@@ -9,56 +9,57 @@ import { isBuildFile } from './version.ts';
 import type { RecipeFolderVersions } from './versions.ts';
 import { convertWindowsScript } from './windows-scripts.ts';
 
-/**
- * The maximum size of one file's text in a review, and of all texts together. The Dockerfile and recipe.yaml are always
- * shown.
- */
+/** The maximum size of the texts in a review. The Dockerfile and recipe.yaml are shown whatever their size. */
 const maxShownBytes = { file: 128 * 1024, all: 512 * 1024 } as const;
 
 /**
- * Builds the review that the user sees before approving a version of a recipe folder: its files, its privileges, and
- * what has changed since the earlier version, which is the last one that the user has approved in full. `replaces`
- * names the version that the catalogue lists under this name now.
+ * Builds the review that the user sees before approving a version of a recipe folder: its files, the privileges that it
+ * needs, and what has changed since the last version that the user has approved.
  */
 export function buildRecipeReview(
   version: CompiledVersion,
   versions: RecipeFolderVersions,
   approvals: RecipeApprovals,
 ): RecipeReview {
-  const { hash, file, manifest } = version;
-  const getFiles = (one: CompiledVersion) => versions.files(one)?.map(convertWindowsScript) ?? null;
-  const files = getFiles(version);
-  const { extent, allowedNeeds } = approvals.getPermissions(version);
+  const { hash, file: recipe, manifest } = version;
+  const readFiles = (compiled: CompiledVersion) => versions.files(compiled)?.map(convertWindowsScript) ?? null;
+  const files = readFiles(version);
+  const { extent: approvedExtent, allowedNeeds } = approvals.getPermissions(version);
   const otherApprovals = versions.approvalStore
     .records()
-    .approvals.filter((one) => one.name === file.name && one.hash !== hash);
-  const earlierVersion = versions.findByHash(otherApprovals.findLast(({ partial }) => !partial)?.hash ?? '');
-  const earlierFiles = files === null || earlierVersion === undefined ? null : getFiles(earlierVersion);
-  const replaces = otherApprovals.find(({ added }) => added)?.hash;
-  const removedFiles = earlierFiles?.map(({ path }) => path).filter((path) => !files?.some((one) => one.path === path));
-  // Without an earlier version, no need is marked as new.
-  const hadNeed = (need: string) => earlierVersion?.file.needs.some((one) => one.need === need) !== false;
+    .approvals.filter((approval) => approval.name === recipe.name && approval.hash !== hash);
+  // A partial approval only covers recipe.yaml, so it has no files to compare with.
+  const lastFullApproval = otherApprovals.findLast(({ partial }) => !partial);
+  const earlierVersion = versions.findByHash(lastFullApproval?.hash ?? '');
+  const earlierFiles = files === null || earlierVersion === undefined ? null : readFiles(earlierVersion);
+  const hashInCatalogue = otherApprovals.find(({ added: isInCatalogue }) => isInCatalogue)?.hash;
+  const removedFiles = earlierFiles
+    ?.map(({ path }) => path)
+    .filter((path) => !files?.some((file) => file.path === path));
+  // A need is a privilege that recipe.yaml requests. Without an earlier version, none is marked as new.
+  const isNewNeed = (need: string) =>
+    earlierVersion !== undefined && !earlierVersion.file.needs.some((earlier) => earlier.need === need);
   return {
     ...versions.describe(version),
-    name: file.name,
-    title: file.title,
-    summary: file.summary,
-    approved: extent !== 'nothing',
+    name: recipe.name,
+    title: recipe.title,
+    summary: recipe.summary,
+    approved: approvedExtent !== 'nothing',
     files: reviewFiles(
       files ?? [{ path: 'recipe.yaml', content: Buffer.from(manifest.text), mode: 0o644 }],
       earlierFiles,
     ),
-    // Without the files, only the recipe.yaml from a lab's labels can be shown.
+    // If the files are unavailable, the review only has the recipe.yaml that is stored in a lab's labels.
     ...(files === null ? { partial: true } : {}),
-    privileges: explainNeeds(Object.fromEntries(file.needs.map(({ need, reason }) => [need, reason]))).map(
+    privileges: explainNeeds(Object.fromEntries(recipe.needs.map(({ need, reason }) => [need, reason]))).map(
       (privilege) => ({
         ...privilege,
         ...(privilege.level === 'host' && allowedNeeds.includes(privilege.need) ? { allowed: true } : {}),
-        ...(hadNeed(privilege.need) ? {} : { isNew: true }),
+        ...(isNewNeed(privilege.need) ? { isNew: true } : {}),
       }),
     ),
     ...(earlierVersion && removedFiles ? { earlier: { hash: earlierVersion.hash, removedFiles } } : {}),
-    ...(replaces === undefined ? {} : { replaces }),
+    ...(hashInCatalogue === undefined ? {} : { replaces: hashInCatalogue }),
   };
 }
 
@@ -87,14 +88,14 @@ function reviewFiles(files: readonly TarFile[], earlierFiles: readonly TarFile[]
       const fits = content.length <= Math.min(remainingBytes, maxShownBytes.file);
       const text = isAlwaysShown || fits ? toDisplayText(content) : null;
       if (text !== null) remainingBytes -= content.length;
-      const shown = { path, bytes: content.length, text };
-      if (earlierFiles === null) return shown;
-      const oldContent = earlierFiles.find((one) => one.path === path)?.content;
-      if (oldContent === undefined) return { ...shown, change: 'new' };
-      if (Buffer.compare(oldContent, content) === 0) return { ...shown, change: 'same' };
+      const reviewedFile = { path, bytes: content.length, text };
+      if (earlierFiles === null) return reviewedFile;
+      const oldContent = earlierFiles.find((earlierFile) => earlierFile.path === path)?.content;
+      if (oldContent === undefined) return { ...reviewedFile, change: 'new' };
+      if (Buffer.compare(oldContent, content) === 0) return { ...reviewedFile, change: 'same' };
       const oldText = text === null || oldContent.length > maxShownBytes.file ? null : toDisplayText(oldContent);
       const difference = text === null || oldText === null ? {} : { difference: diffLines(oldText, text) };
-      return { ...shown, change: 'changed', ...difference };
+      return { ...reviewedFile, change: 'changed', ...difference };
     });
 }
 
@@ -106,7 +107,7 @@ function toDisplayText(content: Uint8Array): string | null {
   // Show a script even if it contains binary data, since a shell would run it all the same.
   const isScript = content[0] === 0x23 && content[1] === 0x21; // `#!`
   const text = isScript ? Buffer.from(content).toString() : decodeUtf8Text(content);
-  const escape = (letter: string) => `\\u${(letter.codePointAt(0) ?? 0).toString(16).padStart(4, '0')}`;
+  const escape = (character: string) => `\\u${(character.codePointAt(0) ?? 0).toString(16).padStart(4, '0')}`;
   // Matches control characters, format characters, and line and paragraph separators, apart from line feeds and tabs.
   return text?.replaceAll(/(?![\n\t])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, escape) ?? null;
 }

@@ -7,9 +7,9 @@ import type { RunPlan } from '../run-plan.ts';
 import { inspectLab } from '../read-lab.ts';
 
 /**
- * Before a run starts, stores the plan's `open` record, which tells `quorate finish` how to complete the run if it is
- * interrupted. If the plan has no such record, removes any stale record of an earlier change, because this run could by
- * chance bring the lab into the state that the stale record expects.
+ * Before a run starts, stores the plan's `resumeRecord`, which tells `quorate finish` how to complete the run if it is
+ * interrupted. If the plan has none, an earlier record that no longer applies to the lab is removed, because this run
+ * could by chance make that record apply again.
  */
 export async function recordOpenChange({ openChanges, labs }: RunsDeps, lab: string, { open }: RunPlan): Promise<void> {
   if (open !== undefined) {
@@ -25,19 +25,24 @@ export async function recordOpenChange({ openChanges, labs }: RunsDeps, lab: str
  * if there is no such change.
  */
 export async function planRestOfChange(deps: RunsDeps, plans: RunPlanner, lab: string): Promise<RunPlan | null> {
-  const { rest, title = '' } = (await deps.openChanges?.findApplicable(lab, () => deps.labs.find(lab))) ?? {};
-  switch (rest?.do) {
-    // No record applies, but a replacement may have been interrupted just before its point of no return.
+  const { rest: remainingWork, title = '' } =
+    (await deps.openChanges?.findApplicable(lab, () => deps.labs.find(lab))) ?? {};
+  switch (remainingWork?.do) {
+    // No record applies, but the replacement of a node may have been interrupted just before its point of no return.
     case undefined:
-      return planHalfRemoved(deps, plans, lab);
+      return planForHalfRemovedNode(deps, plans, lab);
     case 'replace-member':
-      return planRestOfReplace(deps, plans, lab, rest.node);
+      return planRestOfReplace(deps, plans, lab, remainingWork.node);
     case 'action':
-      return plans.action(lab, { action: rest.action, node: rest.node ?? undefined, settings: rest.settings });
+      return plans.action(lab, {
+        action: remainingWork.action,
+        node: remainingWork.node ?? undefined,
+        settings: remainingWork.settings,
+      });
     case 'load-data':
       return planRestOfLoad(deps, lab, title);
     default:
-      return assertNever(rest);
+      return assertNever(remainingWork);
   }
 }
 
@@ -46,19 +51,20 @@ export async function planRestOfChange(deps: RunsDeps, plans: RunPlanner, lab: s
  * Such a node cannot rejoin with its data, so the replacement is planned again, including its guard. Returns null if
  * the node is still a member.
  */
-async function planHalfRemoved(deps: RunsDeps, plans: RunPlanner, lab: string): Promise<RunPlan | null> {
+async function planForHalfRemovedNode(deps: RunsDeps, plans: RunPlanner, lab: string): Promise<RunPlan | null> {
   const node = (await deps.openChanges?.findHalfRemovedNode(lab, () => deps.labs.find(lab))) ?? null;
   if (node === null) return null;
   const { view } = await inspectLab(deps, lab);
-  // The node has left if a leader lists its members, all of them are known nodes, and this node is not among them.
+  // A leader's list of members proves that the node has left, unless it is empty or has unidentified members.
   const hasLeft = view?.databases.some(({ replicas }) =>
-    replicas.some(
-      ({ answers, leads, servers }) =>
-        answers &&
-        leads === true &&
-        servers.length > 0 &&
-        servers.every((one) => one.node !== null && one.node !== node),
-    ),
+    replicas.some(({ answers, leads, servers: members }) => {
+      const isRespondingLeader = answers && leads === true;
+      return (
+        isRespondingLeader &&
+        members.length > 0 &&
+        members.every((member) => member.node !== null && member.node !== node)
+      );
+    }),
   );
   return hasLeft === true ? planReplace(deps, plans, lab, { node, force: false }) : null;
 }

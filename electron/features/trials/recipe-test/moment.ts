@@ -13,14 +13,17 @@ export interface WriteWindow {
 }
 
 /**
- * A view that a case of a recipe test has judged. `is` names the phase of the case, and some phases add what the real
- * client experienced. The recording of a trouble is a list of these moments, so that it can be judged again without a
- * lab.
+ * A view that a case of a recipe test has judged, with the phase of the case as its `kind`. Some phases add what the
+ * test client experienced. The recording of a trouble is a list of these moments, so that it can be judged again
+ * without a lab.
  */
 export type JudgedMoment = { readonly view: LabView } & (
   | { readonly is: 'healthy'; readonly leader: string | null; readonly followers: readonly string[] }
+  // The trouble has been caused.
   | { readonly is: 'staged'; readonly writes: WriteWindow }
+  // `initial poll`: the first view of a new observer, which did not see the trouble begin.
   | { readonly is: 'initial poll' | 'repaired' }
+  // `command` is the remedy that is about to run.
   | { readonly is: 'before repair'; readonly command: string }
   | { readonly is: 'before kill'; readonly nodes: readonly string[]; readonly hasSurvived: boolean }
   | { readonly is: 'after kill'; readonly writes: ObservedWrites['writes'] }

@@ -5,50 +5,41 @@ import { combineCommandEnds } from '../../terminals/typist.ts';
 import type { CommandStates } from './command-states.ts';
 import type { LabShell } from './lab-shell.ts';
 
-/**
- * A partly typed command block: how many of its lines were typed in one terminal so far, and their results, which were
- * all successful.
- */
+/** A block of which only the first lines have been typed. All of them succeeded. */
 interface PartialBlock {
   readonly lines: number;
   readonly ends: readonly CommandEnd[];
 }
 
-/**
- * A block that the typed text begins or continues. `key` identifies terminal and block, and `isWhole` is true if the
- * text reaches the block's last line.
- */
+/** A block that the typed text begins or continues. */
 interface Match extends PartialBlock {
   readonly command: CommandBlock;
+  /** The key in `#partialBlocks`. */
   readonly key: string;
   readonly isWhole: boolean;
 }
 
 /**
- * Recognises the commands of a walkthrough step among those that the learner types in terminals, and records their
- * outcomes. A step's command is a block of one or more lines. The learner can enter a block at once or line by line, so
- * partly typed blocks are tracked.
+ * Recognises a walkthrough step's command blocks in what the learner types in terminals, and records their outcomes. A
+ * block has one or more lines. The learner can enter it at once or line by line, so partly typed blocks are tracked.
  */
 export class TerminalWatch {
-  /**
-   * The partly typed blocks, by terminal and block. A block can have several commands, and others can be typed between
-   * them.
-   */
+  /** By terminal and block. The learner can type unrelated commands between the lines of a block. */
   readonly #partialBlocks = new Map<string, PartialBlock>();
 
-  /** @param commands returns the commands that can be typed now */
+  /** @param listBlocks returns the blocks that can be typed now */
   constructor(
     private readonly shell: LabShell,
     private readonly states: CommandStates,
-    private readonly commands: () => readonly CommandBlock[],
+    private readonly listBlocks: () => readonly CommandBlock[],
   ) {}
 
   /**
-   * Handles a command that the learner has started. Returns the callback for its end, or null if it is not one of the
-   * step's commands.
+   * Handles a command that the learner has started. Returns the callback for its end, or null if it belongs to none of
+   * the step's blocks.
    */
   onCommandStarted(typed: TypedCommand): ((end: CommandEnd) => void) | null {
-    const matches = this.commands().flatMap((command) => this.#match(command, typed) ?? []);
+    const matches = this.listBlocks().flatMap((block) => this.#match(block, typed) ?? []);
     if (matches.length === 0) return null;
     const markStoppedCallbacks = matches.map(({ command }) => this.states.begin(command));
     return (end) => {
@@ -58,8 +49,8 @@ export class TerminalWatch {
           else this.#partialBlocks.set(key, { lines, ends: [...ends, end] });
         }
       // A block has ended once its last line has run, or any of its lines has failed.
-      const ended = matches.filter(({ isWhole }) => isWhole || end.exitCode !== 0);
-      const match = this.#chooseMatch(ended, end);
+      const endedMatches = matches.filter(({ isWhole }) => isWhole || end.exitCode !== 0);
+      const match = this.#chooseMatch(endedMatches, end);
       if (match !== undefined)
         this.states.end(
           match.command,
@@ -77,40 +68,41 @@ export class TerminalWatch {
   /**
    * Compares typed text with the next lines of a block, then with its first lines. Returns null if neither is equal.
    */
-  #match(command: CommandBlock, { terminalId, node, text }: TypedCommand): Match | null {
-    if (command.node !== node) return null;
+  #match(block: CommandBlock, { terminalId, node, text }: TypedCommand): Match | null {
+    if (block.node !== node) return null;
     // Ignore a leading `clear;` or `reset &&`.
     const typedLines = normaliseLines(text.replace(/^(?:\s*(?:clear|reset)\s*(?:;|&&))+/, ''));
     // The learner can type the saved values, or the variables that stand for them.
-    const forms = [this.shell.fill(command), this.shell.formatForDisplay(command)].map(normaliseLines);
-    const key = `${terminalId} ${command.id}`;
+    const acceptedSpellings = [this.shell.fill(block), this.shell.formatForDisplay(block)].map(normaliseLines);
+    const key = `${terminalId} ${block.id}`;
     // The typed text can continue a partly typed block, or begin the block anew.
     const partialBlock = this.#partialBlocks.get(key);
     const blockStart: PartialBlock = { lines: 0, ends: [] };
     const startingPoints = partialBlock === undefined ? [blockStart] : [partialBlock, blockStart];
     for (const { lines, ends } of startingPoints) {
-      const form = forms.find(
-        (formLines) => typedLines.length > 0 && typedLines.every((line, at) => line === formLines[lines + at]),
+      const matchingSpelling = acceptedSpellings.find(
+        (blockLines) => typedLines.length > 0 && typedLines.every((line, index) => line === blockLines[lines + index]),
       );
-      if (form === undefined) continue;
+      if (matchingSpelling === undefined) continue;
       return {
-        command,
+        command: block,
         key,
         ends,
         lines: lines + typedLines.length,
-        isWhole: lines + typedLines.length === form.length,
+        isWhole: lines + typedLines.length === matchingSpelling.length,
       };
     }
     return null;
   }
 
   /**
-   * Chooses among several matching blocks. A step can have the same command twice, e.g. once to fail and once to
-   * succeed, so it prefers one that expects this outcome and is not done yet.
+   * Chooses among several matching blocks. A step can have the same block twice, e.g. once to fail and once to succeed.
+   * Prefers a block that expects this outcome and is not done yet.
    */
   #chooseMatch(matches: readonly Match[], { exitCode }: CommandEnd): Match | undefined {
-    const expected = matches.filter(({ command }) => command.fails === (exitCode !== 0));
-    const candidates = expected.length > 0 ? expected : matches;
+    const hasFailed = exitCode !== 0;
+    const expectingThisOutcome = matches.filter(({ command }) => command.fails === hasFailed);
+    const candidates = expectingThisOutcome.length > 0 ? expectingThisOutcome : matches;
     return candidates.find(({ command }) => !this.states.isDone(command)) ?? candidates.at(-1);
   }
 }

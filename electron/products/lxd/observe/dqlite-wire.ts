@@ -28,24 +28,25 @@ function encodeRequest(type: number, argument: number): Uint8Array {
 
 /** Decodes the byte stream from a dqlite server into responses. The data may arrive in chunks of any size. */
 export class DqliteReader {
-  #pending = Buffer.alloc(0);
+  #undecodedBytes = Buffer.alloc(0);
 
   /**
    * Adds a chunk and returns the responses that are complete.
-   * @throws RangeError if a message is shorter than its header says
+   * @throws RangeError if the body of a response is too short for its fields
    */
   read(bytes: Uint8Array): readonly DqliteResponse[] {
-    this.#pending = Buffer.concat([this.#pending, bytes]);
+    this.#undecodedBytes = Buffer.concat([this.#undecodedBytes, bytes]);
     const responses: DqliteResponse[] = [];
     const headerBytes = 8;
     const wordBytes = 8;
-    while (this.#pending.length >= headerBytes) {
+    while (this.#undecodedBytes.length >= headerBytes) {
       // A response has the same header as a request: the number of words in bytes 0 to 3, and the type in byte 4.
-      const length = headerBytes + this.#pending.readUInt32LE(0) * wordBytes;
-      if (this.#pending.length < length) break;
-      const response = readBody(this.#pending.readUInt8(4), this.#pending.subarray(headerBytes, length));
+      const messageBytes = headerBytes + this.#undecodedBytes.readUInt32LE(0) * wordBytes;
+      if (this.#undecodedBytes.length < messageBytes) break;
+      const type = this.#undecodedBytes.readUInt8(4);
+      const response = readBody(type, this.#undecodedBytes.subarray(headerBytes, messageBytes));
       if (response !== null) responses.push(response);
-      this.#pending = this.#pending.subarray(length);
+      this.#undecodedBytes = this.#undecodedBytes.subarray(messageBytes);
     }
     return responses;
   }

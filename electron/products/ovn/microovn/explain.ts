@@ -2,12 +2,12 @@ import type { FailureExplanation, NodeCommand } from '../../../core/steps/step.t
 
 /**
  * Translates a hard-to-understand error of a MicroOVN command into an explanation with a fix, or returns null for an
- * unknown error. The messages come from microcluster, which prints the same `CoreTokenRecord not found` for a used, an
- * unknown and a deleted token.
+ * unknown error.
  */
 export function explainMicroovnError(output: string, { node }: NodeCommand): FailureExplanation | null {
   const explanations: readonly (readonly [RegExp, FailureExplanation])[] = [
     [
+      // MicroOVN prints `CoreTokenRecord not found` for a used, an unknown and a deleted token alike.
       /CoreTokenRecord not found|Token expired/,
       { message: `The token for ${node} was used or has expired.`, fix: 'Retry. This creates a new token.' },
     ],

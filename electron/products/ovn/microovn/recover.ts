@@ -9,6 +9,7 @@ import { microovnCommonFolder, microovnOvnDatabases } from './commands.ts';
 import { readMicroovnSettings } from './deploy.ts';
 import { getDemoPortName } from '../workloads/demo-ports.ts';
 
+/** Returns the path of a database's file. The id `cluster` stands for MicroOVN's own database. */
 const getDatabaseFile = (id: string) =>
   id === 'cluster'
     ? `${microovnCommonFolder}/state/database/microovn.db`
@@ -20,18 +21,17 @@ const serverServices = ['cluster', ...microovnOvnDatabases.map(({ id }) => `ovn-
  * The action that recovers a MicroOVN lab from a lost quorum. On one surviving node, it stops the servers, turns each
  * database into a new single-server cluster, and starts the servers again. It then removes the lost members, restarts
  * the clients on all survivors, and removes the lost chassis.
- * MicroOVN's own cluster database is not checked for lost writes (`disposableDatabases`), because it only lists the
- * members, and the lost ones are removed from it anyway.
  */
 export const microovnRecoverAction = recoverQuorumAction({
   comparedByFiles: [],
+  // Lost writes do not matter in MicroOVN's own database, whose list of members the recovery rewrites anyway.
   disposableDatabases: ['cluster'],
   createComparer: () => createOvsdbFileComparer(getDatabaseFile),
   steps: ({ node, view, found, request, gaveUp }, lostNodes) => {
     const databaseWithoutVote = view?.databases.find((database) => findReplica(database, node)?.votes === false);
-    // `gaveUp` is set if an earlier attempt has already given up the lost nodes, and this run continues it.
-    const isNewRecovery = gaveUp === undefined;
-    if (databaseWithoutVote !== undefined && isNewRecovery)
+    // An interrupted earlier attempt has already passed its checks, and this run only continues it.
+    const isResumed = gaveUp !== undefined;
+    if (databaseWithoutVote !== undefined && !isResumed)
       throw new LabError(
         'input/invalid',
         `${node} has no vote in ${databaseWithoutVote.short}, and so no copy of its own.`,
@@ -40,8 +40,10 @@ export const microovnRecoverAction = recoverQuorumAction({
           fix: 'Choose a voter.',
         },
       );
-    const survivors = found.nodes.filter((one) => one.state === 'running' && !lostNodes.includes(one.node));
-    const ctlCommand = (program: string, ...args: readonly string[]) =>
+    const survivors = found.nodes.filter(
+      (candidate) => candidate.state === 'running' && !lostNodes.includes(candidate.node),
+    );
+    const buildCtlCommand = (program: string, ...args: readonly string[]) =>
       on(node, `microovn.ovn-${program}`, '--timeout=20', '--if-exists', ...args);
     return [
       commandsStep(
@@ -93,9 +95,11 @@ export const microovnRecoverAction = recoverQuorumAction({
         'forget',
         'Remove the lost chassis',
         [
-          lostNodes.flatMap((one) => [
-            ctlCommand('sbctl', 'chassis-del', one),
-            ...(readMicroovnSettings(request).demo ? [ctlCommand('nbctl', 'lsp-del', getDemoPortName(one))] : []),
+          lostNodes.flatMap((lostNode) => [
+            buildCtlCommand('sbctl', 'chassis-del', lostNode),
+            ...(readMicroovnSettings(request).demo
+              ? [buildCtlCommand('nbctl', 'lsp-del', getDemoPortName(lostNode))]
+              : []),
           ]),
         ],
         { timeout: 90_000, isTemporaryRefusal: hasNoLeader },

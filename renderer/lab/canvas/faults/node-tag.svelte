@@ -4,18 +4,21 @@
   import { labWords } from '../../words.ts';
   import type { FaultTag } from './tags.ts';
 
-  /** The tags on a node's card: its side of a partition, and the number of its faulty links if not all are drawn. */
+  /**
+   * The tags on a node's card: its side of a partition, and the number of its faulty links if the canvas does not draw
+   * them all.
+   */
   interface Props {
     tag: FaultTag;
-    /** Whether there is room for the full text instead of only the side's letter. */
-    whole: boolean;
+    /** If false, a side is shown as its letter only. */
+    hasRoomForText: boolean;
   }
-  let { tag, whole }: Props = $props();
+  let { tag, hasRoomForText }: Props = $props();
 
   const words = labWords.links;
 </script>
 
-{#if tag.side !== null}<span title={words.side(tag.side)}>{whole ? words.side(tag.side) : tag.side}</span>{/if}
+{#if tag.side !== null}<span title={words.side(tag.side)}>{hasRoomForText ? words.side(tag.side) : tag.side}</span>{/if}
 {#if tag.faultyLinkCount > 0}<span title={words.badOf(tag.faultyLinkCount)}>
     <Icon icon={Unlink} size={11} />{tag.faultyLinkCount}
   </span>{/if}

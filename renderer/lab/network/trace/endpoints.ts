@@ -10,8 +10,8 @@ export interface TraceEndpointGroup {
 }
 
 /**
- * Lists the choices for a trace's source and destination. The source is a switch port with addresses, which can be a
- * port to the outside. The destination is a switch port or router port with an IP address.
+ * Lists the choices for a trace's source (`from`) and destination (`to`). The source is a switch port with any address.
+ * The destination is a switch port or router port with an IP address.
  */
 export function listTraceEndpoints(
   network: IndexedNetwork | null,
@@ -25,15 +25,15 @@ export function listTraceEndpoints(
         .filter((port) => port.peer === null && isEligible(port))
         .map((port) => ({ ...port, isUp: port.state === 'up' })),
     }));
-  // A router port is titled by the alias of the switch or router that it leads to, if there is one.
+  // A router port is titled by the alias of the switch or router that it leads to, or else by its own name.
   const routerGroups = (network?.routers ?? []).map((router) => ({
     id: router.id,
     title: getRowTitle(router),
     ports: router.ports
-      .filter(({ networks }) => networks.length > 0)
+      .filter(({ networks: ipNetworks }) => ipNetworks.length > 0)
       .map(({ id, name }) => ({ id, name, alias: network?.peers.get(id)?.owner.alias ?? name, isUp: false })),
   }));
-  const sortGroups = (groups: readonly TraceEndpointGroup[]) =>
+  const sortNonEmptyGroups = (groups: readonly TraceEndpointGroup[]) =>
     groups
       .filter(({ ports }) => ports.length > 0)
       .map((group) => ({
@@ -42,21 +42,23 @@ export function listTraceEndpoints(
       }))
       .toSorted((a, b) => compareNames(a.title, b.title));
   return {
-    from: sortGroups(listSwitchGroups(({ addresses }) => addresses.length > 0)),
-    to: [...sortGroups(listSwitchGroups(({ ips }) => ips.length > 0)), ...sortGroups(routerGroups)],
+    from: sortNonEmptyGroups(listSwitchGroups(({ addresses }) => addresses.length > 0)),
+    to: [...sortNonEmptyGroups(listSwitchGroups(({ ips }) => ips.length > 0)), ...sortNonEmptyGroups(routerGroups)],
   };
 }
 
 /**
- * Resolves the port to use: the chosen one if it still exists, otherwise the first that is up, otherwise the first.
- * Defaults skip the port named `except`. Returns an empty string if there is no port.
+ * Returns the name of the port to use: the chosen one if it still exists, or else the first that is up, or else the
+ * first. Returns an empty string if there is no port.
+ * @param otherEndpoint the port at the other end of the trace, which is never the default
  */
 export function resolveTraceEndpoint(
   groups: readonly TraceEndpointGroup[],
-  chosen: string | null,
-  except = '',
+  chosenName: string | null,
+  otherEndpoint = '',
 ): string {
   const ports = groups.flatMap((group) => group.ports);
-  const others = ports.filter(({ name }) => name !== except);
-  return (ports.find(({ name }) => name === chosen) ?? others.find(({ isUp }) => isUp) ?? others[0])?.name ?? '';
+  const defaultCandidates = ports.filter(({ name }) => name !== otherEndpoint);
+  const chosenPort = ports.find(({ name }) => name === chosenName);
+  return (chosenPort ?? defaultCandidates.find(({ isUp }) => isUp) ?? defaultCandidates[0])?.name ?? '';
 }

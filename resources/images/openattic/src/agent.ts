@@ -75,19 +75,22 @@ async function createOrDeleteObject(
   const { method = '' } = request;
   const isCreate = method === 'POST' && name === undefined;
   const isDelete = method === 'DELETE' && name !== undefined;
-  // Null for a delete request, which always has a `name`.
+  // From here on, a null `createRequest` means that the object `name` is to be deleted.
   const createRequest = isCreate ? parseCreateObjectRequest(kind, parseBody(body)) : null;
-  if (createRequest === null && !isDelete) throw new OpenAtticError(405, 'Use GET, POST or DELETE.');
+  if (!isCreate && !isDelete) throw new OpenAtticError(405, 'Use GET, POST or DELETE.');
   const owner =
     createRequest === null
       ? await getObjectHost(session, kind, name ?? '')
       : await getNewObjectHost(session, createRequest);
-  const ownName = readFullHostName();
-  if (owner !== ownName) {
+  const thisHost = readFullHostName();
+  if (owner !== thisHost) {
     // A request is forwarded at most once, so that it cannot loop.
     const forwardingHost = request.headers[forwardedByHeader];
     if (forwardingHost !== undefined)
-      throw new OpenAtticError(409, `${ownName} does not own this object, although ${String(forwardingHost)} says so.`);
+      throw new OpenAtticError(
+        409,
+        `${thisHost} does not own this object, although ${String(forwardingHost)} says so.`,
+      );
     const { rows } = await session.query<{ address: string }>(
       'SELECT host(address) AS address FROM host WHERE name = $1',
       [owner],
@@ -99,13 +102,13 @@ async function createOrDeleteObject(
       token,
       owner,
       address: rows[0]?.address ?? '',
-      ownName,
+      ownName: thisHost,
     });
   }
   if (createRequest === null) await removeStorageObject(session, kind, name ?? '');
   else await createStorageObject(session, kind, createRequest);
   // `by` lists the hosts that have handled the request.
-  return { status: createRequest === null ? 200 : 201, body: { done: `${method} ${request.url}`, by: [ownName] } };
+  return { status: isCreate ? 201 : 200, body: { done: `${method} ${request.url}`, by: [thisHost] } };
 }
 
 async function checkToken(session: SharedDatabaseSession, token: string): Promise<void> {
@@ -141,10 +144,10 @@ function toErrorResponse(error: unknown): AgentResponse {
  * reached.
  */
 async function readHostStatus(): Promise<unknown> {
-  return { name: hostname(), isSetUp: isSetUp(), mirrors: readOwnMirrors(), ...(await databaseStatus()) };
+  return { name: hostname(), isSetUp: isSetUp(), mirrors: readOwnMirrors(), ...(await readDatabaseStatus()) };
 }
 
-async function databaseStatus(): Promise<object> {
+async function readDatabaseStatus(): Promise<object> {
   try {
     const login = readDatabaseLogin();
     const inventory = await withDatabase(login, readInventory);

@@ -58,17 +58,18 @@ export function buildRepointCommands(
   database: OvnDatabase,
   source: ActiveBackupNode,
 ): readonly NodeCommand[] {
-  const exclude = findReplica(findOvnDatabaseView(view, database), node)?.sync?.exclude ?? [];
+  const excludedTables = findReplica(findOvnDatabaseView(view, database), node)?.sync?.exclude ?? [];
   return [
     ovsdbServerCommand(node, database, 'set-active-ovsdb-server', formatOvsdbRemote(database, source)),
     ovsdbServerCommand(node, database, 'connect-active-ovsdb-server'),
-    ovsdbServerCommand(node, database, 'set-sync-exclude-tables', exclude.join(',')),
+    ovsdbServerCommand(node, database, 'set-sync-exclude-tables', excludedTables.join(',')),
   ];
 }
 
 /**
- * Builds the commands that make a server replicate from `source`. The server is either a backup, or an active server
- * that `holdWrites` has made read-only since `view` was observed. Its rows are replaced as soon as the source responds.
+ * Builds the commands that make a server replicate from `source`. Its rows are replaced as soon as the source responds.
+ * If `view` shows the server as active, an earlier step must have made it refuse writes, by turning it into a backup of
+ * a source that does not exist.
  */
 export function buildFollowCommands(
   view: LabView,
@@ -76,12 +77,12 @@ export function buildFollowCommands(
   database: OvnDatabase,
   source: ActiveBackupNode,
 ): readonly NodeCommand[] {
-  if (findReplica(findOvnDatabaseView(view, database), node)?.leads !== true)
-    return buildRepointCommands(view, node, database, source);
+  const wasActive = findReplica(findOvnDatabaseView(view, database), node)?.leads === true;
+  if (!wasActive) return buildRepointCommands(view, node, database, source);
   return [
     buildDemoteCommand(node, database, source),
-    // `holdWrites` has already made the server a backup, so the server only reconnects when its excluded tables are set
-    // (see `buildRepointCommands`).
+    // The server is a backup by now, so it only reconnects when its excluded tables are set (see
+    // `buildRepointCommands`).
     ovsdbServerCommand(node, database, 'set-sync-exclude-tables', ''),
   ];
 }
@@ -95,51 +96,49 @@ export function getCurrentSources(
   view: LabView,
   node: string,
 ): ReplicationSources {
-  const source = (database: OvnDatabase) => {
+  const findSource = (database: OvnDatabase) => {
     const sourceNode = findReplica(findOvnDatabaseView(view, database), node)?.sync?.node ?? null;
     return sourceNode === null ? null : getActiveBackupNode(request, sourceNode);
   };
-  const [nb, sb] = activeBackupDatabases.map(source);
+  const [nb, sb] = activeBackupDatabases.map(findSource);
   return { nb: nb ?? null, sb: sb ?? null };
 }
 
 /**
  * Builds the command that saves the roles of a node's servers for its next start.
- * @param northd the active nodes, if northd runs on this node; otherwise null
+ * @param northdTargets the nodes of the active servers, to which northd connects. Null if northd does not run on this
+ *   node
  */
 export function saveRoles(
   node: string,
   sources: ReplicationSources,
-  northd: { nb: ActiveBackupNode; sb: ActiveBackupNode } | null,
+  northdTargets: { nb: ActiveBackupNode; sb: ActiveBackupNode } | null,
 ): NodeCommand {
   return saveOptions(node, [
     ...serverOptions(sources),
-    ...(northd === null ? [] : northdOptions(northd.nb, northd.sb)),
+    ...(northdTargets === null ? [] : northdOptions(northdTargets.nb, northdTargets.sb)),
   ]);
 }
 
 /** A node on which northd has to stop. */
 export interface NorthdNode {
   readonly node: string;
-  /**
-   * Whether northd was observed on the node. If not, the node may still be starting, and starts northd after its
-   * servers.
-   */
+  /** If false, the node may still be starting, and be about to start northd. */
   readonly isSeen: boolean;
 }
 
 /**
- * Lists the running nodes on which northd runs. Also lists those other than `activeNode` that are active for the
- * Northbound, because they may be about to start northd.
+ * Lists the running nodes on which northd runs or may be about to start. It may be about to start on a node with an
+ * active Northbound, other than `newActiveNode`.
  */
-function listNorthdNodes(view: LabView, activeNode: string): readonly NorthdNode[] {
+function listNorthdNodes(view: LabView, newActiveNode: string): readonly NorthdNode[] {
   const activeNorthboundNodes = activeBackupDatabases.flatMap((database) =>
     database.id === 'nb' ? listActiveNodes(view, database) : [],
   );
   return view.nodes
     .filter(({ state }) => state === 'running')
     .map(({ name, services }) => ({ node: name, isSeen: services.includes('northd') }))
-    .filter(({ node, isSeen }) => isSeen || (node !== activeNode && activeNorthboundNodes.includes(node)));
+    .filter(({ node, isSeen }) => isSeen || (node !== newActiveNode && activeNorthboundNodes.includes(node)));
 }
 
 /**
@@ -148,19 +147,19 @@ function listNorthdNodes(view: LabView, activeNode: string): readonly NorthdNode
  */
 export function stopNorthdStep(nodes: readonly NorthdNode[]): readonly Step[] {
   if (nodes.length === 0) return [];
-  const start = `${ovnCtl} --ovn-manage-ovsdb=no $OVN_CTL_OPTS start_northd`;
-  // Where northd was not seen, the rollback only starts it if the node's saved options configure it.
-  const startIfSaved = `case $OVN_CTL_OPTS in *--ovn-northd-nb-db=*) ${start} ;; esac`;
-  const stop = nodes.flatMap(({ node, isSeen }) => [...(isSeen ? [] : [awaitStart(node)]), stopNorthd(node)]);
+  const startScript = `${ovnCtl} --ovn-manage-ovsdb=no $OVN_CTL_OPTS start_northd`;
+  // Where northd was not observed, the rollback only starts it if the node's saved options configure it.
+  const startIfConfiguredScript = `case $OVN_CTL_OPTS in *--ovn-northd-nb-db=*) ${startScript} ;; esac`;
+  const stopCommands = nodes.flatMap(({ node, isSeen }) => [...(isSeen ? [] : [awaitStart(node)]), stopNorthd(node)]);
   const undo = nodes.map(({ node, isSeen }) =>
-    on(node, 'sh', '-c', `. ${ovnCentralOptionsFile} && ${isSeen ? start : startIfSaved}`),
+    on(node, 'sh', '-c', `. ${ovnCentralOptionsFile} && ${isSeen ? startScript : startIfConfiguredScript}`),
   );
-  return [commandsStep('stop-northd', 'Stop northd during the change', [stop], { undo, undoAtOnce: true })];
+  return [commandsStep('stop-northd', 'Stop northd during the change', [stopCommands], { undo, undoAtOnce: true })];
 }
 
 /**
- * Plans moving northd to `nb`, the node with the active Northbound. `stop` lists the nodes on which northd has to stop,
- * except those that a partition separates from `nb`. `start` has the commands that start northd on `nb`.
+ * Plans moving northd to `nb`, the node with the active Northbound. It is not stopped on nodes that a partition
+ * separates from `nb`.
  */
 export function planNorthdMove(
   view: LabView,
@@ -173,17 +172,17 @@ export function planNorthdMove(
 }
 
 /**
- * Predicts the active node of each database after those in `changed` have become active on `labNode`. Returns null if a
- * database would have no active node, or more than one.
+ * Predicts the active node of each database after `promotedDatabases` have become active on `promotedNode`. Returns
+ * null if a database would have no active node, or more than one.
  */
 export function predictActiveNodes(
   request: Pick<ActionRequest, 'subnets'>,
   view: LabView,
-  changed: readonly OvnDatabase[],
-  labNode: ActiveBackupNode,
+  promotedDatabases: readonly OvnDatabase[],
+  promotedNode: ActiveBackupNode,
 ): { readonly nb: ActiveBackupNode; readonly sb: ActiveBackupNode } | null {
   const findActiveNode = (database: OvnDatabase) => {
-    if (changed.includes(database)) return labNode;
+    if (promotedDatabases.includes(database)) return promotedNode;
     const [node, secondActiveNode] = listActiveNodes(view, database);
     return node === undefined || secondActiveNode !== undefined ? null : getActiveBackupNode(request, node);
   };

@@ -2,31 +2,33 @@ import type { Millis } from '../../../../../shared/model/observed.ts';
 import { ProblemDebouncer } from '../../../../core/observers/problem-debouncer.ts';
 import type { ObservedLab } from '../../../../core/observers/observed-lab.ts';
 
+/** How long a node may take to start its daemons. */
+const nodeStartupMs = 15_000;
+
+/** A problem counts as *preexisting* if it appears within this time after the observer's first responses. */
+const initialPollMs = 5000;
 /**
- * Two time windows. `start` is how long a node may take to start its daemons. `initialPoll` begins with the observer's
- * first responses; a problem that appears within it counts as preexisting.
- */
-const windowsMs = { start: 15_000, initialPoll: 5000 };
-/**
- * How long each kind of problem must persist before it is reported.
- * `found` applies to a preexisting problem: one that was already there at the initial poll. `quorate inspect` waits for
- * this delay, so it is short.
- * `begun` applies to a problem that was seen to begin, e.g. during a run.
+ * How long each kind of problem must persist before it is reported. The delay for a preexisting problem is short,
+ * because `quorate inspect` waits for it.
  */
 const debounceMs = {
-  /** A state that only a person causes, e.g. a paused daemon. */
+  /** A state that is never transient, e.g. a paused daemon. */
   certain: { found: 0, begun: 0 },
-  /** A state that only a person causes, unless an action is restarting the daemon. */
+  /** A daemon that has stopped or is misconfigured. This is transient only while an action restarts the daemon. */
   ended: { found: 0, begun: 2000 },
   /** Something is missing that may be about to appear, e.g. a daemon that has not started. */
   absent: { found: 3000, begun: 15_000 },
-  /** A daemon that has already missed a response. */
+  /** A daemon that has failed to respond in time. */
   busy: { found: 4000, begun: 25_000 },
   /**
-   * A problem that also clears by itself after a change of leader: a client tries one of three servers only every 8 s.
+   * A problem that may be the passing effect of a change of leader. A client reconnects to the next server only every 8
+   * s.
    */
   slow: { found: 6000, begun: 25_000 },
-  /** No progress. A server takes 10 s to drop a dead client, and with it that client's lock. */
+  /**
+   * A daemon that makes no progress. It may be waiting for the lock of a dead client, which a server releases after 10
+   * s.
+   */
   stalled: { found: 6000, begun: 15_000 },
   /** A tunnel that passes no packets. */
   down: { found: 0, begun: 5000 },
@@ -35,8 +37,8 @@ const debounceMs = {
 };
 
 /**
- * How long a backlog (work that a daemon has not processed) is remembered while it is not seen, as during an election.
- * After that, a backlog with the same key counts as new.
+ * How long a backlog (work that a daemon has not processed) is remembered while it cannot be observed, as during an
+ * election. After that, the same backlog counts as new.
  */
 const maxHiddenBacklogMs = 60_000;
 
@@ -49,10 +51,10 @@ export interface TimedNode {
 
 /**
  * Reports that a problem of these nodes exists at present.
- * @param key identifies the problem from one evaluation (round) to the next
- * @param isBacklog whether the key names unprocessed work. If the same work is seen again, e.g. after an election has
- *   hidden it, the problem counts as having persisted throughout
- * @returns whether the problem has persisted long enough for a warning
+ * @param key identifies the problem from one evaluation to the next
+ * @param isBacklog whether the problem is a backlog. If a backlog was due before an election hid it, it is due again at
+ *   once when it reappears
+ * @returns whether the problem is *due*: it has persisted long enough for a warning
  */
 export type IsDue = (
   key: string,
@@ -63,29 +65,28 @@ export type IsDue = (
 
 /**
  * Debounces the problems of daemons and tunnels, so that transient ones cause no warning. How long a problem must
- * persist depends on its kind, on whether it existed at the initial poll, and on how recently its nodes started.
+ * persist depends on its kind, on whether it is preexisting, and on how recently its nodes started.
  */
 export class FaultDelays {
-  readonly #openedAt: Millis;
+  readonly #observerStartedAt: Millis;
   readonly #debouncer: ProblemDebouncer;
-  /** The problems of the last round, and whether each already existed at the initial poll. */
-  #problems = new Map<string, boolean>();
+  #isPreexistingByKey = new Map<string, boolean>();
   /**
-   * The backlogs that have persisted long enough, with the time at which each was last seen. The key includes the start
-   * times of their nodes.
+   * When each due backlog was last seen. The key includes the start times of its nodes, so a restart makes it a new
+   * backlog.
    */
-  readonly #backlogs = new Map<string, Millis>();
-  #lastRoundAt = 0;
-  #waiting = false;
+  readonly #dueBacklogSeenAt = new Map<string, Millis>();
+  #lastEvaluationAt = 0;
+  #isWarningImminent = false;
 
   constructor(private readonly lab: Pick<ObservedLab, 'now' | 'settledFor' | 'reportChange'>) {
-    this.#openedAt = lab.now();
+    this.#observerStartedAt = lab.now();
     this.#debouncer = new ProblemDebouncer(lab.reportChange);
   }
 
-  /** Whether a problem that existed at the initial poll will get its warning within seconds. */
+  /** Whether a preexisting problem is not due yet, and so will get its warning within seconds. */
   get waiting(): boolean {
-    return this.#waiting;
+    return this.#isWarningImminent;
   }
 
   close(): void {
@@ -94,46 +95,42 @@ export class FaultDelays {
 
   /**
    * Runs one evaluation, in which `check` reports each present problem through `isDue`. Problems that it does not
-   * report again are forgotten. A problem is due in these cases:
-   * - It is a remembered backlog, which was due before.
-   * - It is preexisting, and has persisted for its `found` delay.
-   * - It is new, and has persisted for its `begun` delay, or for the startup window if that is longer and a node is
-   *   still starting.
+   * report are forgotten, except for backlogs that were due. While a node is starting, a new problem of that node must
+   * persist for at least `nodeStartupMs`.
    */
   round<T>(check: (isDue: IsDue) => T): T {
     const now = this.lab.now();
-    const previousProblems = this.#problems;
-    this.#problems = new Map();
-    this.#waiting = false;
-    for (const [backlogKey, lastSeenAt] of this.#backlogs) {
-      const wasHiddenInLastRound = lastSeenAt < this.#lastRoundAt;
-      if (wasHiddenInLastRound && now - lastSeenAt > maxHiddenBacklogMs) this.#backlogs.delete(backlogKey);
+    const wasPreexistingByKey = this.#isPreexistingByKey;
+    this.#isPreexistingByKey = new Map();
+    this.#isWarningImminent = false;
+    for (const [backlogKey, lastSeenAt] of this.#dueBacklogSeenAt) {
+      const wasHiddenLastTime = lastSeenAt < this.#lastEvaluationAt;
+      if (wasHiddenLastTime && now - lastSeenAt > maxHiddenBacklogMs) this.#dueBacklogSeenAt.delete(backlogKey);
     }
-    this.#lastRoundAt = now;
+    this.#lastEvaluationAt = now;
     return this.#debouncer.round(now, (hasPersisted) =>
       check((key, kind, nodes, isBacklog = false) => {
         const backlogKey = `${key} ${nodes.map(({ since }) => since).join()}`;
-        if (this.#backlogs.has(backlogKey)) {
-          this.#backlogs.set(backlogKey, now);
+        if (this.#dueBacklogSeenAt.has(backlogKey)) {
+          this.#dueBacklogSeenAt.set(backlogKey, now);
           return true;
         }
         const timeoutFactor = Math.max(...nodes.map((node) => node.timeoutFactor));
-        // A starting node does not cause the kinds `certain` and `ended`, so they get no grace period.
-        const isPastStartup = (at: Millis) =>
-          kind === 'certain' ||
-          kind === 'ended' ||
-          nodes.every(({ since }) => at - (since ?? 0) >= windowsMs.start * timeoutFactor);
-        // This is decided when a problem first appears, and then carried from round to round.
+        // A node's startup does not explain these two kinds, so they get no grace period.
+        const hasNoGracePeriod = kind === 'certain' || kind === 'ended';
+        const isPastGracePeriod = (at: Millis) =>
+          hasNoGracePeriod || nodes.every(({ since }) => at - (since ?? 0) >= nodeStartupMs * timeoutFactor);
+        // This is decided when a problem first appears, and then carried over to later evaluations.
         const isPreexisting =
-          previousProblems.get(key) ??
-          (isPastStartup(this.#openedAt) && this.lab.settledFor() < windowsMs.initialPoll * timeoutFactor);
-        this.#problems.set(key, isPreexisting);
-        const startupGraceMs = isPastStartup(now) ? 0 : windowsMs.start;
+          wasPreexistingByKey.get(key) ??
+          (isPastGracePeriod(this.#observerStartedAt) && this.lab.settledFor() < initialPollMs * timeoutFactor);
+        this.#isPreexistingByKey.set(key, isPreexisting);
+        const startupGraceMs = isPastGracePeriod(now) ? 0 : nodeStartupMs;
         const delayMs = isPreexisting ? debounceMs[kind].found : Math.max(debounceMs[kind].begun, startupGraceMs);
-        const due = hasPersisted(key, delayMs * timeoutFactor);
-        if (!due && isPreexisting) this.#waiting = true;
-        if (due && isBacklog) this.#backlogs.set(backlogKey, now);
-        return due;
+        const isProblemDue = hasPersisted(key, delayMs * timeoutFactor);
+        if (!isProblemDue && isPreexisting) this.#isWarningImminent = true;
+        if (isProblemDue && isBacklog) this.#dueBacklogSeenAt.set(backlogKey, now);
+        return isProblemDue;
       }),
     );
   }

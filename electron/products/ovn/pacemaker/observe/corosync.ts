@@ -5,6 +5,7 @@ export interface CorosyncMember {
   readonly id: string;
   readonly votes: number;
   readonly name: string;
+  /** Whether this is the reporting node itself. */
   readonly local: boolean;
 }
 
@@ -12,7 +13,7 @@ export interface CorosyncMember {
 export interface QuorumtoolStatus {
   /** The id of the reporting node. */
   readonly nodeId: string;
-  /** The id of the membership, e.g. `1.9`: its representative and a hexadecimal sequence number. */
+  /** The id of the membership, e.g. `1.9`: the id of the node that represents it, and a hexadecimal sequence number. */
   readonly ringId: string;
   readonly quorate: boolean;
   readonly expectedVotes: number;
@@ -21,38 +22,38 @@ export interface QuorumtoolStatus {
   readonly needed: number;
   /** The flags as printed, e.g. `2Node`, `Quorate`, `WaitForAll`. */
   readonly flags: readonly string[];
-  /** Whether the tool prints `Activity blocked`, because there is no quorum. */
+  /** Whether the tool prints `Activity blocked`, as it does without a quorum. */
   readonly blocked: boolean;
   readonly members: readonly CorosyncMember[];
 }
 
 /**
  * Parses the output of `corosync-quorumtool -s` of Corosync 3.1 (tools/corosync-quorumtool.c): lines `Key: value`, then
- * a table. Its exit code only says whether there is a quorum, not whether the tool worked.
+ * a table. The tool's exit code only says whether there is a quorum, so a failure is recognised by missing fields.
  * @throws LabError 'source/unreadable'
  */
 export function parseQuorumtool(text: string): QuorumtoolStatus {
-  const field = (key: string): string => {
+  const readField = (key: string): string => {
     const value = new RegExp(`^${key}:[ \\t]*(.*?)[ \\t]*$`, 'm').exec(text)?.[1];
-    if (value === undefined) throw unreadable('corosync-quorumtool', text);
+    if (value === undefined) throw createUnreadableError('corosync-quorumtool', text);
     return value;
   };
   return {
-    nodeId: field('Node ID'),
-    ringId: field('Ring ID'),
-    quorate: field('Quorate') === 'Yes',
-    expectedVotes: Number(field('Expected votes')),
-    totalVotes: Number(field('Total votes')),
-    needed: parseInt(field('Quorum'), 10),
-    flags: field('Flags').split(/\s+/).filter(Boolean),
+    nodeId: readField('Node ID'),
+    ringId: readField('Ring ID'),
+    quorate: readField('Quorate') === 'Yes',
+    expectedVotes: Number(readField('Expected votes')),
+    totalVotes: Number(readField('Total votes')),
+    needed: parseInt(readField('Quorum'), 10),
+    flags: readField('Flags').split(/\s+/).filter(Boolean),
     blocked: /^Quorum:.*Activity blocked/m.test(text),
     // A row of the table has the node id, the votes and the name, e.g. `  1  1 node-1 (local)`.
     members: [...text.matchAll(/^ +([0-9]+) +([0-9]+) +(\S+)( \(local\))?$/gm)].map(
-      ([, id = '', votes, name = '', local]) => ({
+      ([, id = '', votes, name = '', localMarker]) => ({
         id,
         votes: Number(votes),
         name,
-        local: local !== undefined,
+        local: localMarker !== undefined,
       }),
     ),
   };
@@ -80,7 +81,7 @@ export interface CfgtoolStatus {
  */
 export function parseCfgtool(text: string): CfgtoolStatus {
   const transport = /^Local node ID [0-9]+, transport (\S+)$/m.exec(text)?.[1];
-  if (transport === undefined) throw unreadable('corosync-cfgtool', text);
+  if (transport === undefined) throw createUnreadableError('corosync-cfgtool', text);
   const [, ...paragraphs] = text.split(/^LINK ID /m);
   return {
     transport,
@@ -107,12 +108,12 @@ export interface ConfiguredNode {
  */
 export function parseCorosyncNodes(text: string): readonly ConfiguredNode[] {
   return [...text.matchAll(/^\s*node \{([^}]*)\}/gm)].flatMap(([, section = '']) => {
-    const field = (key: string) => new RegExp(`^\\s*${key}:\\s*(\\S+)\\s*$`, 'm').exec(section)?.[1];
-    const [id, name] = [field('nodeid'), field('name')];
+    const readField = (key: string) => new RegExp(`^\\s*${key}:\\s*(\\S+)\\s*$`, 'm').exec(section)?.[1];
+    const [id, name] = [readField('nodeid'), readField('name')];
     return id === undefined || name === undefined ? [] : [{ id, name }];
   });
 }
 
-function unreadable(tool: string, text: string): LabError {
+function createUnreadableError(tool: string, text: string): LabError {
   return new LabError('source/unreadable', `${tool} cannot be read: ${text.trim().slice(0, 200)}`);
 }

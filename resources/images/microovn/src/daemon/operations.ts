@@ -9,23 +9,21 @@ import type { KeyPair } from './x509.ts';
 
 const DEFAULT_CENTRAL_COUNT = 3;
 
-/**
- * A member that is about to be added to MicroOVN's cluster database. `planned` lists the services that its join has yet
- * to start.
- */
+/** A member that is about to be added to MicroOVN's cluster database. */
 export interface NewMember {
   readonly name: string;
   readonly address: string;
   readonly certificate: string;
   readonly encapIp: string;
+  /** The services that the member's join has yet to start. */
   readonly planned: readonly MicroOvnService[];
 }
 
-/** Builds the operation that adds a member in the role `PENDING`. @param snapshot `null` in a new database */
-export function insertMember(member: NewMember, snapshot: ClusterContents | null): OvsdbOperation {
+/** Builds the operation that adds a member in the role `PENDING`. @param contents `null` for a new database */
+export function insertMember(member: NewMember, contents: ClusterContents | null): OvsdbOperation {
   const { name, address, certificate, encapIp, planned } = member;
-  // Positions start at 0, so the last position of an empty cluster is -1.
-  const lastPosition = Math.max(-1, ...(snapshot?.members ?? []).map((other) => other.position));
+  // `position` is the order of joining, from 0, so the last position of an empty cluster is -1.
+  const lastPosition = Math.max(-1, ...(contents?.members ?? []).map((other) => other.position));
   const row = {
     name,
     address,
@@ -86,7 +84,7 @@ export function deleteConfig(key: string): OvsdbOperation {
   return { op: 'delete', table: 'Config', where: [['key', '==', key]] };
 }
 
-/** Deletes tokens that expired before `now`. Tokens with 0 never expire. */
+/** Deletes the tokens that expired before `now`. A token whose `expires` is 0 never expires. */
 export function purgeTokens(now: number): OvsdbOperation {
   const where = [
     ['expires', '<', now],
@@ -113,23 +111,23 @@ export function toOvsdbSet(values: readonly string[]): OvsdbOperation[string] {
 }
 
 /**
- * Chooses the default services of a joining member. It gets `central` if fewer than three members have it or are about
- * to, and `ovn.central-ips` is not set.
+ * Chooses the default services of a joining member. It gets `central` if fewer than three members have it or plan to,
+ * unless the user has configured the database servers in `ovn.central-ips`.
  */
-export function chooseDefaultServices(snapshot: ClusterContents): readonly MicroOvnService[] {
-  const centrals = snapshot.members.filter(({ services, planned }) => [...services, ...planned].includes('central'));
-  const needsCentral = centrals.length < DEFAULT_CENTRAL_COUNT && !snapshot.config.has(configKey.centralIps);
+export function chooseDefaultServices(contents: ClusterContents): readonly MicroOvnService[] {
+  const centrals = contents.members.filter(({ services, planned }) => [...services, ...planned].includes('central'));
+  const needsCentral = centrals.length < DEFAULT_CENTRAL_COUNT && !contents.config.has(configKey.centralIps);
   return needsCentral ? ['central', 'chassis', 'switch'] : ['chassis', 'switch'];
 }
 
 /**
- * Addresses (without port) of the OVN database servers: those in `ovn.central-ips`, or the members with
- * `central`, oldest first.
+ * Lists the addresses (without port) of the OVN database servers: those in `ovn.central-ips` if it is set, or else the
+ * members with `central`, oldest first.
  */
-export function listCentralAddresses(snapshot: ClusterContents): readonly string[] {
-  const configured = snapshot.config.get(configKey.centralIps);
-  if (configured !== undefined) return configured.split(',');
-  return snapshot.members
+export function listCentralAddresses(contents: ClusterContents): readonly string[] {
+  const configuredIps = contents.config.get(configKey.centralIps);
+  if (configuredIps !== undefined) return configuredIps.split(',');
+  return contents.members
     .filter((member: ClusterMemberRow) => member.services.includes('central'))
     .map((member) => bareAddress(member.address));
 }
@@ -138,7 +136,7 @@ export function listCentralAddresses(snapshot: ClusterContents): readonly string
  * Lists the database addresses for OVN's clients. Members that are still joining are included, so that clients need not
  * restart when the join completes.
  */
-export function listAnnouncedAddresses(snapshot: ClusterContents): readonly string[] {
-  const members = snapshot.members.map((member) => ({ ...member, services: [...member.services, ...member.planned] }));
-  return listCentralAddresses({ ...snapshot, members });
+export function listAnnouncedAddresses(contents: ClusterContents): readonly string[] {
+  const members = contents.members.map((member) => ({ ...member, services: [...member.services, ...member.planned] }));
+  return listCentralAddresses({ ...contents, members });
 }

@@ -15,7 +15,6 @@ import { pollUntil } from './until.ts';
 import type { KeyPair } from './x509.ts';
 import { writeDaemonLog } from './log.ts';
 
-/** The two OVN databases: each one's name, its runit unit, and its ports for Raft and for clients. */
 const databases = {
   nb: { name: 'OVN_Northbound', unit: 'ovn-ovsdb-server-nb', raftPort: 6643, client: NB_PORT },
   sb: { name: 'OVN_Southbound', unit: 'ovn-ovsdb-server-sb', raftPort: 6644, client: SB_PORT },
@@ -25,11 +24,11 @@ const bothDatabases: readonly OvnDatabase[] = ['nb', 'sb'];
 /** Settings of this member for OVN and OVS. */
 export interface OvnMemberSettings {
   readonly name: string;
-  /** `ip:port` of its daemon. */
+  /** The `ip:port` of this member's MicroOVN daemon. */
   readonly address: string;
-  /** Address for tunnels. */
+  /** The member's IP address for Geneve tunnels. */
   readonly encapIp: string;
-  /** Election timer of new NB and SB databases, in milliseconds. */
+  /** Election timer of new NB and SB databases. */
   readonly electionTimer: number;
 }
 
@@ -38,10 +37,10 @@ const CONNECT_TIMEOUT_MS = 60_000;
 
 /**
  * Starts, stops and configures the services of this MicroOVN member: `central` (the OVN databases and northd),
- * `chassis` (ovn-controller) and `switch` (Open vSwitch). Its methods must not be called concurrently.
- * Each service consists of one or more *units*, which runit supervises. The *centrals* are the addresses of the members
- * that run `central`. OVN's clients find them in the *environment*, the file `ovn.env`, and ovn-controller finds them
- * in Open vSwitch's setting `ovn-remote`.
+ * `chassis` (ovn-controller) and `switch` (Open vSwitch). Each service consists of one or more *units*, which runit
+ * supervises. The methods must not be called concurrently.
+ * The *centrals* are the addresses (without port) of the members that run `central`. ovn-controller finds them in Open
+ * vSwitch's setting `ovn-remote`, and OVN's other clients in the environment file `ovn.env`.
  */
 export class OvnServices {
   readonly #localAddress: string;
@@ -54,7 +53,7 @@ export class OvnServices {
      * Returns the addresses of the centrals according to MicroOVN's cluster database, or null until that database has
      * responded.
      */
-    private readonly announced: () => readonly string[] | null,
+    private readonly getAnnouncedCentrals: () => readonly string[] | null,
   ) {
     this.#localAddress = bareAddress(member.address);
   }
@@ -62,7 +61,7 @@ export class OvnServices {
   /**
    * Starts services, and returns when they are ready. It issues their certificates, sets up the OVN databases and Open
    * vSwitch in parallel, and then starts the databases' clients (northd and ovn-controller).
-   * @param centrals addresses without port of the members that already run `central`
+   * @param centrals the centrals that already run
    * @param authority the CA that signs the certificates
    */
   async start(services: readonly MicroOvnService[], centrals: readonly string[], authority: KeyPair): Promise<void> {
@@ -73,18 +72,20 @@ export class OvnServices {
     this.pki.issue(listRequiredCertificates(services), authority);
     // The current centrals, including this member if it is about to become one.
     const listCurrentCentrals = () => [
-      ...new Set([...(this.announced() ?? centrals), ...(hasCentral ? [this.#localAddress] : [])]),
+      ...new Set([...(this.getAnnouncedCentrals() ?? centrals), ...(hasCentral ? [this.#localAddress] : [])]),
     ];
     this.writeEnvironment(listCurrentCentrals());
     const setUpSwitch = async () => {
       if (!hasSwitch && !hasChassis) return;
-      await pollUntil('the database of Open vSwitch', 10_000, async () => existsSync(this.paths.switchSocket) || null);
+      await pollUntil('the database of Open vSwitch', 10_000, async () =>
+        existsSync(this.paths.switchSocket) ? true : null,
+      );
       await this.#configureSwitch(hasChassis);
     };
     const results = await Promise.allSettled([hasCentral ? this.#startDatabases(centrals) : null, setUpSwitch()]);
     for (const result of results) if (result.status === 'rejected') throw result.reason;
-    // The clients start last, because a refused connection costs them a second, and a change of the centrals restarts
-    // ovn-northd.
+    // The clients start last. A refused connection would cost them a second, and ovn-northd would have to restart if
+    // the centrals changed meanwhile.
     const finalCentrals = listCurrentCentrals();
     this.writeEnvironment(finalCentrals);
     if (hasCentral) await supervisor.start('ovn-northd');
@@ -104,11 +105,18 @@ export class OvnServices {
         this.pki.remove(['ovnnb', 'ovnsb', 'ovn-northd']);
         return;
       case 'chassis':
-        await this.#shutDown('chassis', 'ovn-controller', join(this.paths.ovnRun, 'ovn-controller.pid'), []);
+        await this.#exitDaemonAndStopUnit(
+          'chassis',
+          'ovn-controller',
+          join(this.paths.ovnRun, 'ovn-controller.pid'),
+          [],
+        );
         this.pki.remove(['ovn-controller']);
         return;
       case 'switch':
-        await this.#shutDown('switch', 'ovs-vswitchd', join(this.paths.switchRun, 'ovs-vswitchd.pid'), ['--cleanup']);
+        await this.#exitDaemonAndStopUnit('switch', 'ovs-vswitchd', join(this.paths.switchRun, 'ovs-vswitchd.pid'), [
+          '--cleanup',
+        ]);
         await supervisor.stop('switch-database');
     }
   }
@@ -123,8 +131,8 @@ export class OvnServices {
   }
 
   /**
-   * Reconfigures the running services after the members with `central` have changed. Logs failures; the next
-   * change tries again.
+   * Reconfigures the running services after the centrals have changed. Failures are only logged, and the next change
+   * tries again.
    */
   async reconfigure(services: readonly MicroOvnService[], centrals: readonly string[]): Promise<void> {
     const runLoggingFailure = async (what: string, work: () => Promise<unknown>) => {
@@ -163,10 +171,7 @@ export class OvnServices {
     checkTransactionResults(await pollUntil('the database of Open vSwitch', 10_000, send));
   }
 
-  /**
-   * Queries the schema version of the running database.
-   * @param centrals addresses without port of the members to try in turn
-   */
+  /** Queries the schema version of the running database, trying the centrals in turn. */
   async activeSchema(database: OvnDatabase, centrals: readonly string[]): Promise<string> {
     const { name, client: clientPort } = databases[database];
     for (const central of centrals) {
@@ -184,10 +189,10 @@ export class OvnServices {
 
   /**
    * Configures Open vSwitch for OVN.
-   * @param withBridge whether to create the bridge br-int too. If ovn-controller has to create the bridge itself, its
-   *   first connection to the bridge fails, which costs a second.
+   * @param createsBridge whether to create the bridge br-int too. If ovn-controller has to create the bridge itself,
+   *   its first connection to the bridge fails, which costs a second.
    */
-  async #configureSwitch(withBridge: boolean): Promise<void> {
+  async #configureSwitch(createsBridge: boolean): Promise<void> {
     const datapath = process.env['QUORATE_DATAPATH'] ?? 'netdev';
     const externalIds = {
       'system-id': this.member.name,
@@ -198,7 +203,7 @@ export class OvnServices {
     };
     const settings = Object.entries(externalIds).map(([key, value]) => `external_ids:${key}="${value}"`);
     const addBridgeCommand = `-- --may-exist add-br br-int -- set bridge br-int datapath_type=${datapath} fail_mode=secure other_config:disable-in-band=true`;
-    const args = ['set', 'Open_vSwitch', '.', ...settings, ...(withBridge ? addBridgeCommand.split(' ') : [])];
+    const args = ['set', 'Open_vSwitch', '.', ...settings, ...(createsBridge ? addBridgeCommand.split(' ') : [])];
     // `--retry` is needed because the server may have created the socket without listening on it yet.
     const options = ['--timeout=10', '--retry', '--no-wait', `--db=unix:${this.paths.switchSocket}`];
     await runSystemProgram('ovs-vsctl', [...options, '--', ...args]);
@@ -212,15 +217,18 @@ export class OvnServices {
     await Promise.all(
       bothDatabases.map(async (database) => {
         const { name } = databases[database];
-        await waitForServerState(this.#databaseSocket(database), name, 'connected', CONNECT_TIMEOUT_MS);
+        await waitForServerState(this.#getDatabaseSocket(database), name, 'connected', CONNECT_TIMEOUT_MS);
         writeDaemonLog(`services: ${name} is connected`);
       }),
     );
   }
 
-  /** Creates the database file unless it exists: to join `otherCentrals`, or as a new cluster if there are none. */
+  /**
+   * Creates the database file unless it exists. The server joins the cluster of `otherCentrals`, or starts a new
+   * cluster if there are none.
+   */
   async #createDatabaseFile(database: OvnDatabase, otherCentrals: readonly string[]): Promise<void> {
-    const file = this.#databaseFile(database);
+    const file = this.#getDatabaseFile(database);
     if (existsSync(file)) return;
     const { name, raftPort } = databases[database];
     const toRaftAddress = (address: string) => `ssl:${bracketIpv6(address)}:${raftPort}`;
@@ -258,7 +266,7 @@ export class OvnServices {
           const { name } = databases[database];
           try {
             const control = join(this.paths.ovnRun, `ovn${database}_db.ctl`);
-            await leaveRaft({ control, socket: this.#databaseSocket(database) }, name, 30_000);
+            await leaveRaft({ control, socket: this.#getDatabaseSocket(database) }, name, 30_000);
           } catch (error) {
             writeDaemonLog(`${name}: left without confirmation from the other servers: ${describeThrownValue(error)}`);
           }
@@ -267,21 +275,26 @@ export class OvnServices {
     }
     await supervisor.stop(...bothDatabases.map((database) => databases[database].unit));
     // E.g. `2026-01-31_14-05-09`.
-    const stamp = new Date().toISOString().replace('T', '_').replace(/\..*/, '').replaceAll(':', '-');
+    const timestamp = new Date().toISOString().replace('T', '_').replace(/\..*/, '').replaceAll(':', '-');
     for (const database of bothDatabases) {
-      const file = this.#databaseFile(database);
-      if (existsSync(file)) renameSync(file, file.replace(/\.db$/, `_backup_${stamp}.db`));
+      const file = this.#getDatabaseFile(database);
+      if (existsSync(file)) renameSync(file, file.replace(/\.db$/, `_backup_${timestamp}.db`));
     }
   }
 
   /**
    * Tells a daemon to exit cleanly, so that it removes what it has created, and then stops its unit.
-   * @param args further arguments of the control command `exit`
+   * @param exitArgs the arguments of the control command `exit`
    */
-  async #shutDown(unit: supervisor.Unit, daemon: string, pidFile: string, args: readonly string[]): Promise<void> {
+  async #exitDaemonAndStopUnit(
+    unit: supervisor.Unit,
+    daemon: string,
+    pidFile: string,
+    exitArgs: readonly string[],
+  ): Promise<void> {
     try {
       await supervisor.disableRestart(unit);
-      await this.#sendControlCommand(daemon, pidFile, join(pidFile, '..'), ['exit', ...args]);
+      await this.#sendControlCommand(daemon, pidFile, join(pidFile, '..'), ['exit', ...exitArgs]);
       await pollUntil(`${daemon} to end`, 5000, async () => (existsSync(pidFile) ? null : true));
     } catch (error) {
       writeDaemonLog(`${unit}: did not exit cleanly: ${describeThrownValue(error)}`);
@@ -301,11 +314,11 @@ export class OvnServices {
     await unixctl(join(folder, `${daemon}.${pid}.ctl`), method, args);
   }
 
-  #databaseFile(database: OvnDatabase): string {
+  #getDatabaseFile(database: OvnDatabase): string {
     return join(this.paths.central, `ovn${database}_db.db`);
   }
 
-  #databaseSocket(database: OvnDatabase): string {
+  #getDatabaseSocket(database: OvnDatabase): string {
     return join(this.paths.ovnRun, `ovn${database}_db.sock`);
   }
 }
