@@ -13,15 +13,17 @@ import { readRequest, type RequestContext } from '../core/requests/request.ts';
 
 /**
  * Validates a user's file without an engine, and reports all its validation errors as `problems`. The kind of file is
- * detected from its name and contents, in this order: walkthrough, experiment, preseed (a product's own set-up file, as
- * LXD has), lab file.
- * @param plainText the decoded text, and a note for the user about the decoding, or null
+ * detected from its name and contents, in this order: walkthrough, experiment, preseed, lab file.
  */
-export function checkFile({ text, note }: PlainText, name: string, recipes: RequestContext['recipes']): CheckedFile {
-  const notes = note === null ? [] : [note];
-  // `takenNames` lists the lab names that are in use. Without an engine, none are known.
+export function checkFile(
+  { text, note: decodingNote }: PlainText,
+  fileName: string,
+  recipes: RequestContext['recipes'],
+): CheckedFile {
+  const notes = decodingNote === null ? [] : [decodingNote];
+  // Without an engine, no lab names are known to be in use.
   const context = { recipes, takenNames: [] };
-  if (isWalkthrough(text, name)) {
+  if (isWalkthrough(text, fileName)) {
     const { walkthrough, problems, warnings } = readWalkthrough(text, recipes);
     const allNotes = [...notes, ...(walkthrough === null ? [] : listAuthorHints(walkthrough))];
     return {
@@ -33,7 +35,7 @@ export function checkFile({ text, note }: PlainText, name: string, recipes: Requ
       ...(walkthrough && { size: describeWalkthroughSize(walkthrough) }),
     };
   }
-  if (isExperimentFile(text, name)) return { ...checkExperiment(text, recipes), notes };
+  if (isExperimentFile(text, fileName)) return { ...checkExperiment(text, recipes), notes };
   const preseed = detectPreseed(text, recipes);
   if (preseed !== null) {
     const errors = new ErrorCollector();
@@ -46,7 +48,7 @@ export function checkFile({ text, note }: PlainText, name: string, recipes: Requ
   const file = readLabFile(text);
   const validationErrors = checkLabFile(file, context);
   const problems = toSortedProblems(validationErrors);
-  // A file that belongs to another program has a `closestLab`: the lab that comes closest to what the file describes.
+  // For a file that belongs to another program, report the lab that comes closest to what it describes.
   if (file.closestLab !== null) return { kind: null, problems, notes, lab: toLabSummary(file.closestLab) };
   return {
     kind: 'lab file',
@@ -59,8 +61,8 @@ export function checkFile({ text, note }: PlainText, name: string, recipes: Requ
 /**
  * Whether a file is a walkthrough: it has a Markdown extension, or front matter (between `---` lines) with a `title`.
  */
-function isWalkthrough(text: string, name: string): boolean {
-  if (/\.(?:md|markdown)$/i.test(name)) return true;
+function isWalkthrough(text: string, fileName: string): boolean {
+  if (/\.(?:md|markdown)$/i.test(fileName)) return true;
   const frontMatter = /^\s*---[ \t]*\n([^]*?)\n---[ \t]*\n/.exec(text)?.[1] ?? '';
   return /^title:/m.test(frontMatter);
 }
@@ -95,10 +97,9 @@ function detectPreseed(text: string, recipes: RequestContext['recipes']): Reques
 }
 
 /**
- * Summarises the lab that a file describes, in the form of a deploy request. With `context`, the summary is the
- * complete request, with its defaults filled in. Without `context`, the summary has only the given values that have the
- * right type.
- * @param context pass it only if the input is valid
+ * Summarises the lab that a file describes, in the form of a deploy request.
+ * @param context given only for a valid input, whose summary is then the complete request with its defaults. Otherwise
+ *   the summary has only those values of the input that have the right type.
  */
 function toLabSummary(input: RequestInput, context: RequestContext | null = null): NonNullable<CheckedFile['lab']> {
   const { recipe, name = '', settings = {}, on, vm, then = [] } = input;

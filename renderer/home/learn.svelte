@@ -67,7 +67,7 @@
     </Button>
   {/snippet}
   <div class="learn">
-    {#if next !== undefined}<Cards cards={[next]} form="next" {attempt} />{/if}
+    {#if next !== undefined}<Cards cards={[next]} variant="next" runReportingErrors={attempt} />{/if}
     {#if tiles.length > 0}
       <ul class="parts" class:alone={next === undefined}>
         {#each tiles as { title, topic, goal, cards: partCards } (title)}
@@ -93,7 +93,7 @@
   <Dialog open title={openedPart || text.allTitle} lead={text.lead} width={680} onClose={() => (openedPart = null)}>
     {#each listedParts as part (part.title)}
       {#if openedPart === ''}<h3>{part.title}</h3>{/if}
-      <Cards cards={part.cards} form="row" course={cards} {attempt} />
+      <Cards cards={part.cards} variant="row" course={cards} runReportingErrors={attempt} />
     {/each}
     {#snippet actions()}<Button onclick={() => (openedPart = null)}>{words.common.close}</Button>{/snippet}
   </Dialog>

@@ -12,12 +12,12 @@
   /** The main region of the lab screen: the cluster canvas or the Network view, with the notices that overlay it. */
   interface Props {
     onOpenShell: (node: string) => void;
-    onMenu: (node: string, at: { x: number; y: number }) => void;
+    onOpenNodeMenu: (node: string, at: { x: number; y: number }) => void;
     onAddNode: () => void;
     /** Further notices, shown at the upper right. */
     children: Snippet;
   }
-  let { onOpenShell, onMenu, onAddNode, children }: Props = $props();
+  let { onOpenShell, onOpenNodeMenu, onAddNode, children }: Props = $props();
 
   const words = labWords.lab;
   const lab = getLab();
@@ -31,7 +31,7 @@
 
 <!-- svelte-ignore a11y_no_noninteractive_element_interactions -->
 <main id="main" tabindex="-1" data-region="canvas" aria-label={words.canvas} {onkeydown}>
-  {#if lab.canvas === 'network'}<NetworkView />{:else}<Canvas {onOpenShell} {onMenu} {onAddNode} />{/if}
+  {#if lab.canvas === 'network'}<NetworkView />{:else}<Canvas {onOpenShell} onMenu={onOpenNodeMenu} {onAddNode} />{/if}
   <PastBanner />
   <div class="notices" class:below={lab.canvas === 'network'}>
     <PastLabel />

@@ -14,29 +14,35 @@
   import Mark from '../parts/mark.svelte';
 
   /**
-   * The bar at the top of every page: the logo and the open lab, the palette's button, the engine's status, the theme
-   * and the manual.
+   * The bar at the top of every page: the logo and the open lab, the button of the command palette, the engine's
+   * status, the theme and the manual.
    */
   interface Props {
     /** The name of the lab, shown after "Quorate /". Omitted on the home page. */
     crumb?: string;
     /** A label beside the name, e.g. `MicroOVN · 3 nodes`. */
     chip?: string;
-    /** The engine's health. Only passed on the home page, and null until it is known. */
+    /** Only passed on the home page, and null until it is known. */
     engine?: EngineHealth | null;
     onFind: () => void;
     onManual: () => void;
   }
-  let { crumb, chip, engine, onFind, onManual }: Props = $props();
+  let {
+    crumb: labName,
+    chip: labSummary,
+    engine: engineHealth,
+    onFind: onOpenPalette,
+    onManual: onOpenManual,
+  }: Props = $props();
   const shell = getShell();
 
-  const backendAway = $derived(shell.client.state === 'away' || shell.client.state === 'refused');
-  const status = $derived.by(() => {
-    if (engine === undefined) return null;
-    return backendAway ? engineUnknown : buildEngineStatus(engine);
+  const isBackendUnreachable = $derived(shell.client.state === 'away' || shell.client.state === 'refused');
+  const engineStatus = $derived.by(() => {
+    if (engineHealth === undefined) return null;
+    return isBackendUnreachable ? engineUnknown : buildEngineStatus(engineHealth);
   });
-  const themeIcon = { system: Monitor, light: Sun, dark: Moon };
-  function nextTheme(): void {
+  const themeIcons = { system: Monitor, light: Sun, dark: Moon };
+  function switchToNextTheme(): void {
     const index = themeChoices.indexOf(shell.theme.choice);
     shell.theme.choose(themeChoices[(index + 1) % themeChoices.length] ?? 'system');
   }
@@ -45,27 +51,29 @@
 <header class="top" data-region="top" aria-label={words.product}>
   <a class="brand" href="#/" aria-label="{words.product}, {words.common.home}">
     <svg viewBox="0 0 24 24" aria-hidden="true"><use href="#quorate" /></svg>
-    {#if crumb === undefined}<span>{words.product}</span>{/if}
+    {#if labName === undefined}<span>{words.product}</span>{/if}
   </a>
-  {#if crumb !== undefined}<span class="slash" aria-hidden="true">/</span>{/if}
-  <!-- A lab's screen portals its menu and its views into this element. They replace the plain name. -->
+  {#if labName !== undefined}<span class="slash" aria-hidden="true">/</span>{/if}
+  <!--
+    The lab screen moves its menu and its view switcher into this element, where they replace the lab's name below.
+  -->
   <span id="screen-name"></span>
-  {#if crumb !== undefined}
+  {#if labName !== undefined}
     <span class="crumb">
-      <b class="cut" title={crumb}>{crumb}</b>
-      {#if chip !== undefined}<span class="chip hide-s">{chip}</span>{/if}
+      <b class="cut" title={labName}>{labName}</b>
+      {#if labSummary !== undefined}<span class="chip hide-s">{labSummary}</span>{/if}
     </span>
   {/if}
-  <button class="find" onclick={onFind} title={words.top.find}>
+  <button class="find" onclick={onOpenPalette} title={words.top.find}>
     <Icon icon={Search} />
     <span>{words.top.find}</span>
     <span class="keys" aria-hidden="true"><kbd>Ctrl</kbd><kbd>⇧</kbd><kbd>P</kbd></span>
   </button>
-  {#if status !== null}
-    <span class="engine {status.tone}" role="status">
-      <Mark kind={status.mark} size={14} />
+  {#if engineStatus !== null}
+    <span class="engine {engineStatus.tone}" role="status">
+      <Mark kind={engineStatus.mark} size={14} />
       <span>
-        {status.title}{#if status.facts}<span class="dim hide-s">{` · ${status.facts}`}</span>{/if}
+        {engineStatus.title}{#if engineStatus.facts}<span class="dim hide-s">{` · ${engineStatus.facts}`}</span>{/if}
       </span>
     </span>
   {/if}
@@ -73,11 +81,11 @@
   <span id="screen-bar"></span>
   <Button
     kind="quiet"
-    icon={themeIcon[shell.theme.choice]}
+    icon={themeIcons[shell.theme.choice]}
     name={words.top.theme[shell.theme.choice]}
-    onclick={nextTheme}
+    onclick={switchToNextTheme}
   />
-  <Button kind="quiet" icon={BookOpen} name={words.manual.title} onclick={onManual} />
+  <Button kind="quiet" icon={BookOpen} name={words.manual.title} onclick={onOpenManual} />
 </header>
 
 <style>

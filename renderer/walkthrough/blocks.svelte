@@ -22,7 +22,7 @@
     <svelte:element this={block.type === 'heading' ? 'h3' : 'p'}><Inline content={block.content} /></svelte:element>
   {:else if block.type === 'list'}
     <svelte:element this={block.ordered ? 'ol' : 'ul'} class="list" start={block.start}>
-      {#each block.items as item, at (at)}<li><Self blocks={item} /></li>{/each}
+      {#each block.items as item, itemIndex (itemIndex)}<li><Self blocks={item} /></li>{/each}
     </svelte:element>
   {:else if block.type === 'quote'}<blockquote><Self blocks={block.blocks} /></blockquote>
   {:else if block.type === 'table'}
@@ -30,11 +30,11 @@
       <table>
         <thead>
           <tr>
-            {#each block.head as cell, at (at)}<th><Inline content={cell} /></th>{/each}
+            {#each block.head as cell, column (column)}<th><Inline content={cell} /></th>{/each}
           </tr>
         </thead>
         <tbody>
-          {#each block.rows as row, at (at)}
+          {#each block.rows as row, rowIndex (rowIndex)}
             <tr>
               {#each row as cell, column (column)}<td><Inline content={cell} /></td>{/each}
             </tr>

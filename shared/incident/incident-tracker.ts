@@ -12,7 +12,7 @@ import { isChangedByOtherProcess } from '../verdict/other-process.ts';
 /** A lab must be healthy for this long before its next fault starts a new incident. */
 export const incidentGapMs = 2000;
 
-/** Servers can report the after-effects of a fault this long after the lab seemed healthy. */
+/** Servers can report the aftermath of a fault this long after the lab seemed healthy. */
 const aftermathMs = 15_000;
 
 /** An incident records at most this many faults, and as many headlines, even if the lab flaps. */
@@ -20,7 +20,7 @@ const maxEntries = 12;
 
 type RecordedFaults = StoredIncident['faults'];
 
-const isChanging = (view: LabView): boolean => view.runId !== null || isChangedByOtherProcess(view);
+const hasActiveRun = (view: LabView): boolean => view.runId !== null || isChangedByOtherProcess(view);
 
 /**
  * Turns the successive views of a lab into incidents. An incident is a period with faults: it records which faults
@@ -29,8 +29,8 @@ const isChanging = (view: LabView): boolean => view.runId !== null || isChangedB
  * - A repaired incident is reopened if a fault follows soon.
  * - An open incident is replaced by a new one if all its faults give way to others.
  *
- * *After-effects* (`isAftermath`) are warnings that may just be left over from an earlier fault. One change of a lab
- * can take `changeSettleMs` to show in full.
+ * *Aftermath* means warnings that may just be left over from an earlier fault. One change of a lab can take
+ * `changeSettleMs` to show in full.
  */
 export class IncidentTracker {
   #incident: StoredIncident | null = null;
@@ -38,13 +38,19 @@ export class IncidentTracker {
   #timedHeadline: { readonly text: string; readonly since: Millis } | null = null;
   /** The keys of the faults in the last view that had any. */
   #lastFaultKeys: readonly string[] = [];
-  /** The faults of the last view outside a run, without after-effects, and since when they have been the same. */
-  #lastFaults: { readonly faults: readonly IncidentFault[]; readonly since: Millis } = { faults: [], since: -Infinity };
+  /** The faults of the last view outside a run, without aftermath, and since when they have been the same. */
+  #trackedFaults: { readonly faults: readonly IncidentFault[]; readonly since: Millis } = {
+    faults: [],
+    since: -Infinity,
+  };
   /**
-   * `all` has the faulty links of the last view, and `fewerAt` is when their number last decreased. `fewerAt` is reset
-   * to -Infinity when a new faulty link appears, or when none is left.
+   * The faulty links of the last view, and when their number last decreased. That time is reset to -Infinity when a new
+   * faulty link appears, or when none is left.
    */
-  #links: { readonly all: ReadonlySet<string>; readonly fewerAt: Millis } = { all: new Set(), fewerAt: -Infinity };
+  #faultyLinks: { readonly all: ReadonlySet<string>; readonly fewerAt: Millis } = {
+    all: new Set(),
+    fewerAt: -Infinity,
+  };
   #wasUnobserved = false;
 
   /** The current incident, or else the last one. */
@@ -60,28 +66,28 @@ export class IncidentTracker {
     // A snapshot is no fault, and a lab has no headline until its initial poll has finished.
     if (view.saving !== undefined || view.unsettled === true) return null;
     const verdict = computeVerdict(view, now);
-    const [isOngoing, isRunActive] = [this.#incident?.isRepaired === false, isChanging(view)];
+    const isOngoing = this.#incident?.isRepaired === false;
+    const isRunActive = hasActiveRun(view);
     // A run starts no incident, since a trial's faults are in its own result. But a run can be a repair, so an open
     // incident continues until the run has ended, unless the observation was interrupted.
     if (isRunActive && (!isOngoing || this.#wasUnobserved)) return null;
     this.#accumulateHeadlineTime(now);
     const { faults, effects } = analyseFaults(view, []);
     const isLabOff = verdict.mark === 'stopped' || view.state === 'incomplete';
-    const isSameIncident = !this.#wasUnobserved || faults.some(({ key }) => this.#lastFaultKeys.includes(key));
-    // Forget the incident in two cases: none of its faults remains after a gap in observation, or it is repaired and
-    // the lab is stopped or only partly deployed.
-    if (!isSameIncident || (isLabOff && !isOngoing)) this.#incident = null;
+    const endedWhileUnobserved = this.#wasUnobserved && !faults.some(({ key }) => this.#lastFaultKeys.includes(key));
+    const isRepairedAndLabOff = isLabOff && !isOngoing;
+    if (endedWhileUnobserved || isRepairedAndLabOff) this.#incident = null;
     this.#wasUnobserved = false;
     // Links are healed node by node, and the cuts that remain meanwhile are no new fault.
-    const isTransitional = isRunActive || (this.#isHealing(view, now) && this.#incident !== null);
-    const startsNewIncident = !isTransitional && this.#trackFaults(faults, now);
+    const isTransitional = isRunActive || (this.#trackLinkHealing(view, now) && this.#incident !== null);
+    const startsNewIncident = !isTransitional && this.#trackAndDetectNewIncident(faults, now);
     if (isLabOff && this.#incident === null) return null;
     if (faults.length === 0 && !isRunActive) {
       if (this.#incident !== null) this.#incident = { ...this.#incident, isRepaired: true };
       return null;
     }
     const previousIncident = this.#incident;
-    // A repaired incident is reopened if a fault follows soon. The window is longer for mere after-effects.
+    // A repaired incident is reopened if a fault follows soon. The window is longer for mere aftermath.
     const reopenWindowMs = faults.every(isAftermath) ? aftermathMs : incidentGapMs;
     const continuesPrevious =
       previousIncident !== null &&
@@ -91,13 +97,15 @@ export class IncidentTracker {
       ? previousIncident
       : { lab: view.name, at: now, until: now, isRepaired: false, faults: [], headlines: [] };
     const { text } = verdict;
-    // The headline of a run (mark `run`) is not recorded. `ground` is the severity that colours a headline.
+    // The headline of a run is not recorded.
     const isNewHeadline = verdict.mark !== 'run' && !baseIncident.headlines.some((one) => one.text === text);
     const headlines = [
       ...baseIncident.headlines,
       ...(isNewHeadline ? [{ text, ground: getVerdictSeverity(verdict), ms: 0 }] : []),
     ];
-    const recordedFaults = isTransitional ? baseIncident.faults : withFaults(baseIncident.faults, faults, effects, now);
+    const recordedFaults = isTransitional
+      ? baseIncident.faults
+      : mergeFaults(baseIncident.faults, faults, effects, now);
     this.#incident = {
       ...baseIncident,
       faults: recordedFaults.slice(0, maxEntries),
@@ -119,14 +127,17 @@ export class IncidentTracker {
     this.#wasUnobserved = true;
   }
 
-  /** Whether some link faults have just ended, others remain, and none is new. */
-  #isHealing(view: LabView, now: Millis): boolean {
-    const { all: previousLinks, fewerAt } = this.#links;
-    const all = new Set(listLabLinks(view).map((link) => JSON.stringify(link)));
-    const isSubset = all.size > 0 && [...all].every((link) => previousLinks.has(link));
-    const lastDecreaseAt = all.size < previousLinks.size ? now : fewerAt;
-    this.#links = { all, fewerAt: isSubset ? lastDecreaseAt : -Infinity };
-    return now - this.#links.fewerAt < changeSettleMs;
+  /**
+   * Remembers the faulty links.
+   * @returns whether links are being healed: some faults have just ended, others remain, and none is new
+   */
+  #trackLinkHealing(view: LabView, now: Millis): boolean {
+    const { all: previousLinks, fewerAt } = this.#faultyLinks;
+    const links = new Set(listLabLinks(view).map((link) => JSON.stringify(link)));
+    const areOnlyKnownLinksLeft = links.size > 0 && [...links].every((link) => previousLinks.has(link));
+    const decreaseAt = links.size < previousLinks.size ? now : fewerAt;
+    this.#faultyLinks = { all: links, fewerAt: areOnlyKnownLinksLeft ? decreaseAt : -Infinity };
+    return now - this.#faultyLinks.fewerAt < changeSettleMs;
   }
 
   /**
@@ -134,20 +145,22 @@ export class IncidentTracker {
    * @returns whether they start a new incident. They do if a node or link is broken, the earlier faults have lasted for
    *   at least `changeSettleMs`, and no current fault repeats an earlier one or shares a node with it
    */
-  #trackFaults(allFaults: readonly IncidentFault[], now: Millis): boolean {
-    const [last, faults] = [this.#lastFaults, allFaults.filter((fault) => !isAftermath(fault))];
+  #trackAndDetectNewIncident(allFaults: readonly IncidentFault[], now: Millis): boolean {
+    const previous = this.#trackedFaults;
+    const faults = allFaults.filter((fault) => !isAftermath(fault));
     const fingerprint = (list: readonly IncidentFault[]) => list.map(({ happened }) => happened).join();
-    if (fingerprint(faults) === fingerprint(last.faults)) return false;
-    this.#lastFaults = { faults, since: now };
-    const isKnown = ({ happened, nodes }: IncidentFault) =>
-      last.faults.some((one) => one.happened === happened || one.nodes.some((node) => nodes.includes(node)));
+    if (fingerprint(faults) === fingerprint(previous.faults)) return false;
+    this.#trackedFaults = { faults, since: now };
+    const overlapsPreviousFault = ({ happened, nodes }: IncidentFault) =>
+      previous.faults.some((one) => one.happened === happened || one.nodes.some((node) => nodes.includes(node)));
     const hasNodeOrLinkFault = faults.some(({ kind }) => kind !== 'warning');
-    return hasNodeOrLinkFault && now - last.since >= changeSettleMs && !faults.some(isKnown);
+    return hasNodeOrLinkFault && now - previous.since >= changeSettleMs && !faults.some(overlapsPreviousFault);
   }
 
   /** Adds the time since the last view to the headline that was shown. */
   #accumulateHeadlineTime(now: Millis): void {
-    const [incident, timedHeadline] = [this.#incident, this.#timedHeadline];
+    const incident = this.#incident;
+    const timedHeadline = this.#timedHeadline;
     this.#timedHeadline = null;
     if (incident === null || timedHeadline === null) return;
     const headlines = incident.headlines.map((one) =>
@@ -158,7 +171,7 @@ export class IncidentTracker {
 }
 
 /** Merges the current faults into those that an incident has recorded. */
-function withFaults(
+function mergeFaults(
   earlierFaults: RecordedFaults,
   faults: readonly IncidentFault[],
   effects: readonly Warning[],
@@ -175,7 +188,7 @@ function withFaults(
     now - at < changeSettleMs &&
     !faults.some((fault) => fault.happened === happened);
   const recorded = earlierFaults.filter((one) => !wasTransitional(one));
-  // After-effects of a recorded node or link fault get no entry. A quote is a log line that a warning cites.
+  // The aftermath of a recorded node or link fault gets no entry. A quote is a log line that a warning cites.
   const faultsToRecord = faults.filter((fault) => !hadNodeOrLinkFault || !isAftermath(fault));
   for (const { kind, happened, at, causes } of faultsToRecord) {
     const quote = [...causes, ...effects].find((one) => one.quote !== undefined)?.quote?.text ?? null;

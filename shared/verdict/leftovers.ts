@@ -22,21 +22,23 @@ export function listLeftoverServers(database: DatabaseView): readonly LeftoverSe
   if (database.traits.listsVoters !== true) return [];
   const { leader } = getQuorum(database);
   const { replicas } = database;
-  const servers = replicas.find(({ node }) => node === leader)?.servers ?? [];
-  const responding = replicas.filter(({ answers }) => answers);
+  const listedServers = replicas.find(({ node }) => node === leader)?.servers ?? [];
+  const respondingReplicas = replicas.filter(({ answers }) => answers);
   // A listed server that does not respond is a leftover if its address belongs to no node, or if its node now runs
   // another listed server.
-  return servers
-    .filter(({ id }) => !responding.some(({ serverId }) => serverId === id))
+  return listedServers
+    .filter(({ id }) => !respondingReplicas.some(({ serverId }) => serverId === id))
     .filter(({ node }) => {
-      const runningServerId = responding.find((replica) => replica.node === node)?.serverId;
-      return node === null || servers.some(({ id }) => id === runningServerId);
+      const runningServerId = respondingReplicas.find((replica) => replica.node === node)?.serverId;
+      const isReplaced = listedServers.some(({ id }) => id === runningServerId);
+      const isRemoved = node === null;
+      return isRemoved || isReplaced;
     });
 }
 
 /**
- * Returns a sentence for each leftover server, without full stops, e.g.
- * `OVN NB and OVN SB still count an earlier server of node-2`. Empty if there are none.
+ * Describes each leftover server, e.g. `OVN NB and OVN SB still count an earlier server of node-2`, and joins the
+ * descriptions with semicolons. Empty if there are none.
  */
 export function describeLeftoverServers(databases: readonly DatabaseView[]): string {
   const databasesByLeftover = new Map<string, string[]>();

@@ -15,7 +15,7 @@ import { formatList, plural } from '../text/sentences.ts';
 import { describeImpairedServers, isCellHealthy, hasAllMembers, type StripCell } from './strip-cell.ts';
 import { describeUnavailableNodes } from './unavailable-nodes.ts';
 
-// `mark` is the headline's status icon, and `ground` its background colour.
+// The status icon and the background colour of a headline.
 const green = { mark: 'ok', ground: 'none' } as const;
 const amber = { mark: 'warn', ground: 'warn' } as const;
 
@@ -37,25 +37,26 @@ export function buildMarginVerdict(
   const runningMembers = members.filter(({ state }) => state === 'running').map(({ name }) => name);
   const obstaclesByNode = runningMembers.map((node) => listObstacles(requirements, [node]));
   const expendable = runningMembers.filter((_, index) => obstaclesByNode[index]?.length === 0);
-  const auxiliary = lab.nodes.filter((node) => node.auxiliary !== undefined).map(({ name }) => name);
-  const margin = Math.min(computeMargin(requirements, auxiliary), Math.max(0, members.length - 1));
+  const auxiliaryNodes = lab.nodes.filter((node) => node.auxiliary !== undefined).map(({ name }) => name);
+  const margin = Math.min(computeMargin(requirements, auxiliaryNodes), Math.max(0, members.length - 1));
   const marginFields = { expendable, margin };
-  const fault = describeFirstFault(lab);
-  const baseColour = fault === null ? green : amber;
+  const faultText = describeFirstFault(lab);
+  const baseColour = faultText === null ? green : amber;
 
   const hasOneReplicaEach = cells.every(({ quorum }) => (quorum.votes ? quorum.voters : quorum.members.length) === 1);
   if (hasOneReplicaEach) {
     // During a run, the other nodes may be about to get their replicas.
-    if (lab.state === 'forming' && lab.nodes.length - auxiliary.length > 1)
+    if (lab.state === 'forming' && lab.nodes.length - auxiliaryNodes.length > 1)
       return { text: 'One copy, no redundancy', detail: '', mark: 'run', ground: 'none', ...marginFields };
-    if (lab.nodes.filter(({ outside }) => outside !== true).length === 1)
-      return { text: 'Single node, no redundancy', detail: fault ?? '', ...baseColour, ...marginFields };
+    const isSingleNode = lab.nodes.filter(({ outside }) => outside !== true).length === 1;
+    if (isSingleNode)
+      return { text: 'Single node, no redundancy', detail: faultText ?? '', ...baseColour, ...marginFields };
   }
   const detail = buildDetail(lab, cells, obstaclesByNode.flat());
   if (margin > 0) {
     const clause = `can lose any ${margin} ${plural(margin, 'node', 'nodes')}${describeHostMargin(lab, requirements)}`;
     return {
-      ...headline(clause),
+      ...buildHeadlineFields(clause),
       detail,
       ...(lab.databases.some(hasStaleBackup) ? amber : baseColour),
       ...marginFields,
@@ -65,7 +66,7 @@ export function buildMarginVerdict(
   const nodesWorthNaming = expendable.filter((node) => isWorthNaming(node, lab, cells));
   if (nodesWorthNaming.length === 0)
     return {
-      ...headline(`cannot lose ${cells.every(hasAllMembers) ? 'a' : 'another'} node`),
+      ...buildHeadlineFields(`cannot lose ${cells.every(hasAllMembers) ? 'a' : 'another'} node`),
       detail,
       ...amber,
       ...marginFields,
@@ -77,10 +78,10 @@ export function buildMarginVerdict(
   const shownNames =
     listedNodes.length <= 3 ? listedNodes : [...listedNodes.slice(0, 2), `${listedNodes.length - 2} others`];
   const colour = isLimitedByDesign(lab, cells, obstaclesByNode.flat()) ? baseColour : amber;
-  const unavailable = describeUnavailableNodes(lab.nodes).map(({ words }) => words);
-  const fullDetail = [...unavailable, detail].filter((part) => part !== '').join(' · ');
+  const unavailableNodeNotes = describeUnavailableNodes(lab.nodes).map(({ words }) => words);
+  const fullDetail = [...unavailableNodeNotes, detail].filter((part) => part !== '').join(' · ');
   return {
-    ...headline(`can lose only ${formatList(shownNames, 'or')}`),
+    ...buildHeadlineFields(`can lose only ${formatList(shownNames, 'or')}`),
     detail: fullDetail,
     ...colour,
     ...marginFields,
@@ -88,7 +89,10 @@ export function buildMarginVerdict(
 }
 
 /** Returns a clause such as `can lose any 1 node`, together with its capitalised form as the headline's text. */
-const headline = (clause: string) => ({ text: `${clause.charAt(0).toUpperCase()}${clause.slice(1)}`, clause });
+const buildHeadlineFields = (clause: string) => ({
+  text: `${clause.charAt(0).toUpperCase()}${clause.slice(1)}`,
+  clause,
+});
 
 /**
  * Whether to name an expendable node in the headline. A voter that has already lost its vote is not named, unless it is
@@ -100,7 +104,8 @@ function isWorthNaming(node: string, { state }: VerdictInput, cells: readonly St
   const hasLostVote = quorums.some(
     ({ votes, members, voting }) => votes && members.includes(node) && !voting.includes(node),
   );
-  return !hasLostVote || quorums.some(({ votes, leader }) => !votes && leader === node);
+  const isPrimary = quorums.some(({ votes, leader }) => !votes && leader === node);
+  return !hasLostVote || isPrimary;
 }
 
 /** Whether the servers of a node work, and reach some others but not all. */
@@ -114,22 +119,23 @@ function isPartlyCutOff(node: string, { databases }: VerdictInput): boolean {
 
 /**
  * Whether all nodes that cannot be lost are essential by design: a primary whose standbys are promoted manually, the
- * standbys that confirm its commits, or the server of a database that has no other replica.
+ * standbys that confirm its commits, or the server of a database that has no other replica. A failure that the failover
+ * manager predicts is never by design.
  */
 function isLimitedByDesign(
   { databases }: VerdictInput,
   cells: readonly StripCell[],
   obstacles: readonly WriteObstacle[],
 ): boolean {
-  const hasManager = cells.some(({ traits }) => traits.manager !== undefined);
+  const hasFailoverManager = cells.some(({ traits }) => traits.manager !== undefined);
   const hasOneReplica = (id: string | undefined) =>
     databases.find((one) => one.id === id)?.replicas.filter(({ kind }) => kind !== 'none').length === 1;
-  // `unconfirmed`: too few standbys would confirm commits. `by-hand`: nothing would promote a standby.
-  // `predicted`: the failover manager predicts a failure, which is never by design.
-  const isByDesign = ({ cause, database }: WriteObstacle) =>
-    cause === 'unconfirmed' ||
-    (cause === 'by-hand' && !hasManager) ||
-    (cause !== 'predicted' && hasOneReplica(database));
+  const isByDesign = ({ cause, database }: WriteObstacle) => {
+    const lacksConfirmingStandbys = cause === 'unconfirmed';
+    const needsManualPromotion = cause === 'by-hand' && !hasFailoverManager;
+    const isPredictedByManager = cause === 'predicted';
+    return lacksConfirmingStandbys || needsManualPromotion || (!isPredictedByManager && hasOneReplica(database));
+  };
   return cells.every((cell) => isCellHealthy(cell) && cell.ground === 'none') && obstacles.every(isByDesign);
 }
 
@@ -138,9 +144,9 @@ function describeHostMargin({ nodes }: VerdictInput, requirements: readonly Writ
   const hosts = [...new Set(nodes.flatMap(({ host }) => host ?? []))].toSorted();
   if (hosts.length < 2) return '';
   const listHostNodes = (host: string) => nodes.filter((node) => node.host === host).map(({ name }) => name);
-  const expendable = hosts.filter((host) => evaluateRequirements(requirements, listHostNodes(host)).can);
-  if (expendable.length === 0) return ', but no host';
-  return expendable.length === hosts.length ? ' or any 1 host' : `, or host ${formatList(expendable, 'or')}`;
+  const expendableHosts = hosts.filter((host) => evaluateRequirements(requirements, listHostNodes(host)).can);
+  if (expendableHosts.length === 0) return ', but no host';
+  return expendableHosts.length === hosts.length ? ' or any 1 host' : `, or host ${formatList(expendableHosts, 'or')}`;
 }
 
 /**
@@ -158,7 +164,7 @@ function buildDetail(lab: VerdictInput, cells: readonly StripCell[], obstacles: 
     return [...new Set(exclusions)].join('; ') || reason;
   };
   return (
-    ignoredQuorumNote(cells) ||
+    describeIgnoredQuorumLoss(cells) ||
     describeLinkFault(lab, 'link/cut') ||
     describeImpairedServers(cells) ||
     // The failover manager predicts that a failover fails, the successor lacks writes or refuses clients, or a program
@@ -167,8 +173,8 @@ function buildDetail(lab: VerdictInput, cells: readonly StripCell[], obstacles: 
     explainNoSuccessor() ||
     describeLeftoverServers(lab.databases) ||
     describeFirstFault(lab) ||
-    standbyNote(lab, cells) ||
-    entryNote(lab) ||
+    describeStandbyVoters(lab, cells) ||
+    describeEntryNodes(lab) ||
     manualPromotionNote(
       cells.filter(({ id }) => obstacles.some((one) => one.cause === 'by-hand' && one.database === id)),
     ) ||
@@ -177,8 +183,10 @@ function buildDetail(lab: VerdictInput, cells: readonly StripCell[], obstacles: 
   );
 }
 
-/** Returns a note that a quorum is missing but clients can still write. Empty if there is no such cluster. */
-function ignoredQuorumNote(cells: readonly StripCell[]): string {
+/**
+ * Returns a note that a database has no quorum although clients can still write. Empty if there is no such database.
+ */
+function describeIgnoredQuorumLoss(cells: readonly StripCell[]): string {
   const lostCell = cells.find(({ quorum }) => quorum.state === 'lost');
   if (lostCell === undefined) return '';
   const { manager = 'the cluster' } = lostCell.traits;
@@ -187,7 +195,7 @@ function ignoredQuorumNote(cells: readonly StripCell[]): string {
 }
 
 /** Returns a note that names the stand-bys, which can get the vote of a lost voter. Empty if there are none. */
-function standbyNote(lab: VerdictInput, cells: readonly StripCell[]): string {
+function describeStandbyVoters(lab: VerdictInput, cells: readonly StripCell[]): string {
   const names = lab.databases
     // Only a leader can reassign a vote, and there is none once the only voter is lost.
     .filter((_, index) => (cells[index]?.quorum.voters ?? 0) > 1)
@@ -197,8 +205,8 @@ function standbyNote(lab: VerdictInput, cells: readonly StripCell[]): string {
   return uniqueNames.length === 0 ? '' : `${formatList(uniqueNames)} can replace a lost voter`;
 }
 
-/** Returns a note that the cluster cannot lose the node through which clients connect. Empty if there is none. */
-function entryNote({ nodes }: VerdictInput): string {
+/** Returns a note that the lab cannot lose the nodes through which clients connect. Empty if there are none. */
+function describeEntryNodes({ nodes }: VerdictInput): string {
   const names = nodes.filter(({ entry }) => entry === true).map(({ name }) => name);
   return names.length === 0 ? '' : `but not ${formatList(names)}: all clients connect through it`;
 }

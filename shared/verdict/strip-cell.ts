@@ -6,31 +6,27 @@ import type { Millis } from '../model/observed.ts';
 import { getQuorum } from './quorum.ts';
 import type { Quorum } from '../model/quorum.ts';
 
-/** The background colour that signals severity: none, amber or red. */
+/** The background colour that signals severity: `warn` is amber, and `danger` is red. */
 export type SeverityColour = 'none' | 'warn' | 'danger';
 
-/**
- * The summary of one database in the status strip, the bar with a lab's headline. There is one cell for each database,
- * in the same order.
- */
+/** The summary of one database in the strip, the bar with a lab's headline. */
 export interface StripCell {
   readonly id: string;
   readonly short: string;
   readonly title: string;
   readonly traits: ReplicationTraits;
   readonly quorum: Quorum;
-  /** Missing if the loss of this database's quorum stops writes. Otherwise it says what happens instead. */
+  /** What happens when this database has no quorum. Missing if writes then simply stop. */
   readonly withoutQuorum: DatabaseView['withoutQuorum'];
   /** E.g. `3 of 3 voting · can lose 1`, or without votes `1 active, 2 backups · promotion by hand`. */
   readonly words: string;
-  /** Who promotes a replica in a database without votes, e.g. `promotion by hand`. Empty for others. */
+  /** Who promotes a replica in a database without votes, e.g. `promotion by hand`. Empty for a database with votes. */
   readonly promotion: string;
   /**
    * The leader, e.g. `node-1 leads · term 3`, `node-1 is active`, or `no leader for 0.94 s · term 4`. Empty
    * while unknown.
    */
   readonly leader: string;
-  /** The background colour of the cell. */
   readonly ground: SeverityColour;
 }
 
@@ -41,22 +37,23 @@ export function hasNoReplicas({ replicas }: DatabaseView): boolean {
 
 /** Whether every voter votes or, in a database without votes, every replica responds. */
 export function hasAllMembers({ quorum }: StripCell): boolean {
-  return quorum.answering === (quorum.votes ? quorum.voters : quorum.members.length);
+  const expectedCount = quorum.votes ? quorum.voters : quorum.members.length;
+  return quorum.answering === expectedCount;
 }
 
-/** Whether every server of a database works. It can still be too small to lose one. */
+/** Whether every server of a database works, even if there are too few to lose one. */
 export const isCellHealthy = (cell: StripCell): boolean => hasAllMembers(cell) && cell.quorum.impaired.length === 0;
 
-/** Says why servers that respond are not counted. Empty if all are. */
+/** Says why servers that respond cannot vote or replicate. Empty if no server is impaired. */
 export function describeImpairedServers(cells: readonly StripCell[]): string {
   return [...new Set(cells.flatMap(({ quorum }) => quorum.impaired))].join('; ');
 }
 
 /**
- * Builds the status strip's cell for a database.
- * @param isUnformed a run is still forming the database, so that its missing votes are not a problem
+ * Builds the strip's cell for a database.
+ * @param isForming whether a run is still forming the database, so that its missing votes are not a problem
  */
-export function buildStripCell(database: DatabaseView, now: Millis, isUnformed: boolean): StripCell {
+export function buildStripCell(database: DatabaseView, now: Millis, isForming: boolean): StripCell {
   const quorum = getQuorum(database);
   const { id, short, title, traits, withoutQuorum } = database;
   return {
@@ -69,12 +66,12 @@ export function buildStripCell(database: DatabaseView, now: Millis, isUnformed: 
     words: describeDatabaseStatus(database),
     promotion: describePromotion(database),
     leader: describeLeader(database, quorum, now),
-    ground: isUnformed ? 'none' : getCellSeverity(database, quorum),
+    ground: isForming ? 'none' : getCellSeverity(database, quorum),
   };
 }
 
 /**
- * Returns red if clients cannot write or the database is split. Returns amber if the database could not survive a
+ * Returns `danger` if clients cannot write or the database is split. Returns `warn` if the database could not survive a
  * failure, has a stale backup, or has lost a quorum that writes do not need.
  */
 function getCellSeverity(database: DatabaseView, quorum: Quorum): SeverityColour {
@@ -88,7 +85,8 @@ function getCellSeverity(database: DatabaseView, quorum: Quorum): SeverityColour
   // The database has no votes, so a standby must be able to take over from the primary.
   const isPromotedByHand = database.promotedBy === undefined;
   const hasSuccessor = isPromotedByHand ? listFailoverReadyNodes(database).length > 0 : quorum.canLose > 0;
-  return (quorum.members.length > 1 && !hasSuccessor) || hasStaleBackup(database) ? 'warn' : 'none';
+  const lacksSuccessor = quorum.members.length > 1 && !hasSuccessor;
+  return lacksSuccessor || hasStaleBackup(database) ? 'warn' : 'none';
 }
 
 /** Whether clients cannot write because too few voters respond. */
@@ -110,11 +108,11 @@ export function describeDatabaseStatus(database: DatabaseView): string {
  * `unknown · no response`.
  */
 export function describeQuorum(quorum: Quorum): string {
-  const { state, voters, answering, needed, canLose, asking } = quorum;
+  const { state, voters: voterCount, answering: respondingCount, needed: majority, canLose, asking } = quorum;
   if (state === 'unknown' && asking) return 'unknown · checking';
-  if (state === 'unknown') return `unknown · ${answering === 0 ? 'no response' : 'still checking'}`;
-  if (state === 'lost') return `${answering} of ${voters} voting · needs ${needed - answering} more`;
-  return `${answering} of ${voters} voting · ${asking ? 'checking' : `can lose ${canLose}`}`;
+  if (state === 'unknown') return `unknown · ${respondingCount === 0 ? 'no response' : 'still checking'}`;
+  if (state === 'lost') return `${respondingCount} of ${voterCount} voting · needs ${majority - respondingCount} more`;
+  return `${respondingCount} of ${voterCount} voting · ${asking ? 'checking' : `can lose ${canLose}`}`;
 }
 
 function describeLeader(database: DatabaseView, quorum: Quorum, now: Millis): string {

@@ -18,25 +18,26 @@ export { listNodesBeyondCut } from '../../../shared/verdict/beyond-cut.ts';
 /**
  * Creates the error that refuses a change because a link is cut.
  * @param message the reason, without a full stop
- * @param alternative a sentence that offers another option than ending the cut
+ * @param alternativeAdvice a sentence that offers another option than ending the cut
  */
-export const createCutLinkError = (lab: string, message: string, alternative = ''): LabError =>
+export const createCutLinkError = (lab: string, message: string, alternativeAdvice = ''): LabError =>
   new LabError('input/invalid', `${message}. Nothing was changed.`, {
     field: 'node',
-    fix: `End the cut first: ${quoteRemedy(lab, { do: 'heal' })}${alternative === '' ? '' : `. ${alternative}`}`,
+    fix: `End the cut first: ${quoteRemedy(lab, { do: 'heal' })}${alternativeAdvice === '' ? '' : `. ${alternativeAdvice}`}`,
   });
 
 /**
  * Returns the first database with voting whose quorum this node cannot use because of a cut link, so that cluster
- * commands would hang there. The cut has either cost the database its quorum, separated the node from the leader, or
- * cost the node its vote.
+ * commands would hang on the node. The cut has either cost the database its quorum, separated the node from the leader,
+ * or cost the node its vote.
  */
 export function findUnreachableQuorum(view: LabView | null, node: string): DatabaseView | undefined {
   return view?.databases.filter(hasVotes).find((database) => {
     const replica = findReplica(database, node);
     const responds = (other: string) => findReplica(database, other)?.answers === true;
-    // `cutFrom` lists the nodes to which the link is cut. A cut only matters if the server at its other end responds.
-    if (replica?.cutFrom?.some(responds) !== true) return false;
+    // A cut only matters if the server at its other end responds.
+    const isCutFromRespondingServer = replica?.cutFrom?.some(responds) === true;
+    if (!isCutFromRespondingServer) return false;
     const { state, leader, members, voting } = getTally(database);
     const worksWithoutQuorum = database.withoutQuorum !== undefined;
     if (state === 'lost') return !worksWithoutQuorum;
@@ -51,9 +52,10 @@ export function findUnreachableQuorum(view: LabView | null, node: string): Datab
  * other node, and last those cut from a quorum.
  */
 export function sortByConnectivity(view: LabView | null, nodes: readonly string[]): readonly string[] {
-  const isCut = (node: string) => view?.databases.some((one) => findReplica(one, node)?.cutFrom !== undefined) === true;
+  const hasCutLink = (node: string) =>
+    view?.databases.some((one) => findReplica(one, node)?.cutFrom !== undefined) === true;
   const rank = (node: string) => {
-    if (!isCut(node)) return 0;
+    if (!hasCutLink(node)) return 0;
     return findUnreachableQuorum(view, node) === undefined ? 1 : 2;
   };
   return nodes.toSorted((a, b) => rank(a) - rank(b));
@@ -80,21 +82,21 @@ export function refuseIsolatedCandidate(lab: string, database: DatabaseView | un
 }
 
 /**
- * Returns a step that changes nothing. Before `node` is promoted, the step reports which servers are beyond a cut and
- * so keep their roles.
- * @param unreachable the nodes on the other side of the cut
- * @param active the unreachable nodes that accept writes
+ * Plans a step that changes nothing, and only reports which servers are beyond a cut and so keep their roles when
+ * `node` is promoted. There is no step if all nodes are reachable.
  */
 export function unreachableNodesSteps(
   node: string,
-  unreachable: readonly string[],
-  active: readonly string[],
+  unreachableNodes: readonly string[],
+  unreachablePrimaries: readonly string[],
 ): readonly Step[] {
-  if (unreachable.length === 0) return [];
-  const cause = `An operator on the side of ${node} cannot reach ${formatNodeList(unreachable)}.`;
-  const effect = `${formatNodeList(active)} ${plural(active.length, 'keeps its role', 'keep their roles')}, so the promotion causes split brain.`;
-  const message = active.length === 0 ? cause : `${cause} ${effect}`;
+  if (unreachableNodes.length === 0) return [];
+  const cause = `An operator on the side of ${node} cannot reach ${formatNodeList(unreachableNodes)}.`;
+  const effect = `${formatNodeList(unreachablePrimaries)} ${plural(unreachablePrimaries.length, 'keeps its role', 'keep their roles')}, so the promotion causes split brain.`;
+  const message = unreachablePrimaries.length === 0 ? cause : `${cause} ${effect}`;
   return [
-    procedureStep('beyond-cut', `Leave ${formatNodeList(unreachable)} beyond the cut`, () => Promise.resolve(message)),
+    procedureStep('beyond-cut', `Leave ${formatNodeList(unreachableNodes)} beyond the cut`, () =>
+      Promise.resolve(message),
+    ),
   ];
 }

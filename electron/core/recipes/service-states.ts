@@ -19,14 +19,14 @@ export function parseServiceStates(output: string): ReadonlyMap<string, ServiceS
   const lines = output.matchAll(/^(run|down|finish): (?:\S*\/)?([^\s/]+)\/?: (?:\(pid (\d+)\) )?(\d+)s([^;\n]*)/gm);
   return new Map(
     [...lines].map(([, state, name = '', pid, seconds, flags = '']) => {
-      const isWanted = state === 'down' ? flags.includes('want up') : !flags.includes('want down');
-      return [name, { pid: state === 'run' ? Number(pid) : null, seconds: Number(seconds), isWanted }];
+      const isWantedUp = state === 'down' ? flags.includes('want up') : !flags.includes('want down');
+      return [name, { pid: state === 'run' ? Number(pid) : null, seconds: Number(seconds), isWanted: isWantedUp }];
     }),
   );
 }
 
 /**
- * A service is in a crash loop if it has exited `exits` times within `windowMs`, and has not stayed up for
+ * A service is in a crash loop if it has exited at least `minExits` times within `windowMs`, and has not stayed up for
  * `stableSeconds` since.
  */
 const crashLoop = { exits: 2, windowMs: 30_000, stableSeconds: 8 } as const;
@@ -42,10 +42,10 @@ export class CrashLoopDetector {
   /** Records one poll, and returns its services with `isCrashing` added. */
   record(services: ReadonlyMap<string, ServiceState>, now: Millis) {
     const entries = [...services].map(([name, state]) => {
-      const before = this.#previousStates.get(name);
+      const previous = this.#previousStates.get(name);
       // runit restarts a service at once unless its last run was shorter than a second, so an exit often shows only as
       // a new pid.
-      const hasNewPid = before?.isWanted === true && before.pid !== null && before.pid !== state.pid;
+      const hasNewPid = previous?.isWanted === true && previous.pid !== null && previous.pid !== state.pid;
       const hasExited = state.pid === null || hasNewPid;
       const recentExits = (this.#exitTimes.get(name) ?? []).filter((at) => now - at <= crashLoop.windowMs);
       const isStoppedOrStable = !state.isWanted || state.seconds >= crashLoop.stableSeconds;

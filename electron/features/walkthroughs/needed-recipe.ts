@@ -4,13 +4,14 @@ import { findLabRecipe, type Catalogue } from '../../core/recipes/catalogue.ts';
 import type { Recipe } from '../../core/recipes/recipe.ts';
 
 /**
- * Finds the recipe that a walkthrough deploys, or undefined if it is unknown. `recipeVersion` is set if the walkthrough
- * names a recipe folder, and selects that version of it. Otherwise the result is the recipe that any new lab with this
- * recipe name gets.
+ * Finds the recipe that a walkthrough deploys, or undefined if it is unknown. A walkthrough that names a recipe folder
+ * gets the version that it specifies. Any other gets the same recipe as a new lab would.
  */
 export function findNeededRecipe(
   recipes: Catalogue<Pick<Recipe, 'info' | 'version'>>,
   needs: Pick<LabNeeds, 'recipe' | 'recipeVersion'>,
 ): RecipeInfo | undefined {
-  return (needs.recipeVersion === undefined ? recipes.get(needs.recipe) : findLabRecipe(recipes, needs))?.info;
+  const namesRecipeFolder = needs.recipeVersion !== undefined;
+  const recipe = namesRecipeFolder ? findLabRecipe(recipes, needs) : recipes.get(needs.recipe);
+  return recipe?.info;
 }

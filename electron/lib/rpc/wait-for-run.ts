@@ -3,9 +3,9 @@ import type { BackendClient } from '../../../shared/rpc/client.ts';
 import type { RunView } from '../../../shared/model/run.ts';
 
 /**
- * Waits through an RPC client until a run has ended. If the run fails, what it created is kept instead of rolled back,
- * because the lab belongs to the caller, such as a walkthrough. If the signal aborts, the run is cancelled.
- * @throws LabError of the run, 'cancelled'
+ * Waits through an RPC client until a run has ended. A failed run is not rolled back, because the lab belongs to the
+ * caller, such as a walkthrough. If the signal aborts, the run is cancelled.
+ * @throws the run's LabError if it has failed, or LabError 'cancelled'
  */
 export async function waitForRun(
   client: Pick<BackendClient, 'call' | 'subscribe'>,
@@ -16,21 +16,21 @@ export async function waitForRun(
   const cancel = () => void client.call('run.cancel', { runId }).catch(() => undefined);
   let unsubscribe = () => {};
   try {
-    const run = await new Promise<RunView>((resolve, reject) => {
+    const endedRun = await new Promise<RunView>((resolve, reject) => {
       const onRunView = (view: RunView) => {
         onView(view);
         if (view.state !== 'running' && view.state !== 'undoing') resolve(view);
       };
-      const lostError = new LabError('internal', 'The run is no longer known.');
+      const unknownRunError = new LabError('internal', 'The run is no longer known.');
       unsubscribe = client.subscribe('run', { runId }, onRunView, (error) =>
-        reject(error ? fromWireError(error) : lostError),
+        reject(error ? fromWireError(error) : unknownRunError),
       );
       if (signal.aborted) cancel();
       else signal.addEventListener('abort', cancel, { once: true });
     });
-    if (run.state === 'failed') await client.call('run.keep', { runId });
-    if (run.state === 'done') return;
-    throw run.error ? fromWireError(run.error) : new LabError('cancelled', 'Cancelled.');
+    if (endedRun.state === 'failed') await client.call('run.keep', { runId });
+    if (endedRun.state === 'done') return;
+    throw endedRun.error ? fromWireError(endedRun.error) : new LabError('cancelled', 'Cancelled.');
   } finally {
     signal.removeEventListener('abort', cancel);
     unsubscribe();

@@ -5,18 +5,20 @@ import { basename, join } from 'node:path';
 import type { DamagedFile } from '../../../shared/model/damaged-file.ts';
 import { LabError } from '../../../shared/errors.ts';
 
-/** Matches the end of a preserved file's name, e.g. `.damaged-20260131T120000-1a2b`. */
+/** Matches the end of a damaged file's name, e.g. `.damaged-20260131T120000-1a2b`. */
 const damagedSuffix = /\.damaged-\d{8}T\d{6}-\w+$/;
 
-/** Returns a new path beside a damaged state file, under which its content is preserved. */
+/**
+ * Returns a new path to which a state file that cannot be parsed is moved aside. The moved file is a *damaged file*.
+ */
 export function createDamagedFilePath(path: string): string {
   const time = new Date().toISOString().replaceAll(/[-:]|\..*/g, '');
   return `${path}.damaged-${time}-${randomUUID().slice(0, 4)}`;
 }
 
-/** Lists the preserved damaged files in a folder and below it, sorted. */
+/** Lists the damaged files in a folder and below it, sorted. */
 export async function listDamagedFiles(folder: string): Promise<readonly string[]> {
-  return (await search(folder)).files.toSorted();
+  return (await searchFolderTree(folder)).files.toSorted();
 }
 
 /** Returns the sentence that tells the user about one of the files from {@link listDamagedFiles}. */
@@ -36,15 +38,15 @@ export class DamagedFiles {
    */
   watch(onList: (files: readonly DamagedFile[]) => void): () => void {
     const watchers = new Map<string, FSWatcher>();
-    let isOpen = true;
+    let isSubscribed = true;
     let lastListing: string | null = null;
     let pendingScan: Promise<unknown> = mkdir(this.folder, { recursive: true, mode: 0o700 }).catch(() => undefined);
-    const watchFolder = (folder: string) => {
+    const tryWatchFolder = (folder: string) => {
       try {
-        // Only rescan for damaged files and for new folders, which are recognised by a name without a dot. Other files
-        // are replaced too often to scan each time.
+        // Only rescan for damaged files and folders. Other files are replaced too often to scan each time.
         const watcher = watch(folder, { persistent: false }, (event, name) => {
-          if (event === 'rename' && (name === null || !name.includes('.') || damagedSuffix.test(name))) scheduleScan();
+          const mayBeFolder = name === null || !name.includes('.');
+          if (event === 'rename' && (mayBeFolder || damagedSuffix.test(name))) scheduleScan();
         });
         watchers.set(folder, watcher.on('error', scheduleScan));
         return true;
@@ -54,8 +56,8 @@ export class DamagedFiles {
       }
     };
     const scan = async () => {
-      const { files, folders } = await search(this.folder);
-      if (!isOpen) return;
+      const { files, folders } = await searchFolderTree(this.folder);
+      if (!isSubscribed) return;
       for (const [folder, watcher] of watchers) {
         if (folders.includes(folder)) continue;
         watchers.delete(folder);
@@ -64,7 +66,7 @@ export class DamagedFiles {
       let isWatchingNewFolder = false;
       for (const folder of folders) {
         if (watchers.has(folder)) continue;
-        const isWatched = watchFolder(folder);
+        const isWatched = tryWatchFolder(folder);
         if (isWatched) isWatchingNewFolder = true;
       }
       // Scan again after watching a new folder, because a file can have appeared in it before that.
@@ -78,7 +80,7 @@ export class DamagedFiles {
     };
     scheduleScan();
     return () => {
-      isOpen = false;
+      isSubscribed = false;
       for (const watcher of watchers.values()) watcher.close();
     };
   }
@@ -94,20 +96,20 @@ export class DamagedFiles {
 const getOriginalName = (damagedPath: string): string => basename(damagedPath).replace(damagedSuffix, '');
 
 /**
- * Finds the damaged files and all folders, recursively. It does not follow links, and skips folders that cannot be
+ * Finds the damaged files and all folders, recursively. It does not follow symlinks, and skips folders that cannot be
  * read.
  */
-async function search(folder: string): Promise<{ readonly files: string[]; readonly folders: string[] }> {
+async function searchFolderTree(folder: string): Promise<{ readonly files: string[]; readonly folders: string[] }> {
   const entries = await readdir(folder, { withFileTypes: true }).catch(() => null);
   if (entries === null) return { files: [], folders: [] };
-  const nested = await Promise.all(
-    entries.filter((entry) => entry.isDirectory()).map(({ name }) => search(join(folder, name))),
+  const subfolderResults = await Promise.all(
+    entries.filter((entry) => entry.isDirectory()).map(({ name }) => searchFolderTree(join(folder, name))),
   );
   const directFiles = entries
     .filter((entry) => entry.isFile() && damagedSuffix.test(entry.name))
     .map(({ name }) => join(folder, name));
   return {
-    files: [...directFiles, ...nested.flatMap(({ files }) => files)],
-    folders: [folder, ...nested.flatMap(({ folders }) => folders)],
+    files: [...directFiles, ...subfolderResults.flatMap(({ files }) => files)],
+    folders: [folder, ...subfolderResults.flatMap(({ folders }) => folders)],
   };
 }

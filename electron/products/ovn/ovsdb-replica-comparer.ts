@@ -35,7 +35,8 @@ export const ovsdbReplicaComparer: ReplicaComparer = {
     const reachableActiveNodes = getTally(database).leaders.filter(
       (node) => node === source || !isCutFrom(survivorReplica, node),
     );
-    const isSurvivorBackupOfSource = survivorReplica?.leads === false && reachableActiveNodes.join() === source;
+    const reachesOnlySource = reachableActiveNodes.join() === source;
+    const isSurvivorBackupOfSource = survivorReplica?.leads === false && reachesOnlySource;
     if (!isSurvivorBackupOfSource) return describeDivergentWrites(operator, database, source, survivor);
     return describeUnreplicatedWrites(operator, database, source, survivor, {
       // Only wait for missing rows if the backup is replicating, since they cannot arrive otherwise.
@@ -45,14 +46,14 @@ export const ovsdbReplicaComparer: ReplicaComparer = {
 };
 
 /**
- * How long to wait for rows that are still being replicated to a backup, in milliseconds. `limit` is the usual timeout.
- * `held` is the shorter one for a switchover, in which the active server has already closed all client connections.
+ * How long to wait for rows that are still being replicated to a backup. A switchover needs less, because the active
+ * server has already closed all client connections.
  */
 export const backupCatchUp = { limit: 5000, held: 500 } as const;
 
 /**
- * Returns the arguments of a command that prints all rows in the format of a database file. `ovsdb-server` can start
- * from that output, and `ovsdb-client restore` reads it.
+ * Returns the argv of a command that dumps all rows in the format of a database file. `ovsdb-server` can start from
+ * that dump, and `ovsdb-client restore` reads it.
  */
 export const buildOvsdbBackupArgv = (
   { id }: OvsdbDatabaseRef,
@@ -63,22 +64,22 @@ const transactionSchema = v.record(v.string(), v.unknown());
 const tableSchema = v.record(v.string(), v.record(v.string(), v.unknown()));
 
 /**
- * Parses the output of `ovsdb-client backup` into rows by UUID, each with a digest: a text that is equal for equal
- * rows. The output has a header and a line of JSON for the schema, then a header and a line of JSON for all rows,
- * without ephemeral columns (ovsdb(5), OVS 3.1 and 3.5). Keys that start with `_` are metadata, such as `_date`.
+ * Parses a dump into rows by UUID, each with a digest: a text that is equal for equal rows. The dump has a header and a
+ * line of JSON for the schema, then a header and a line of JSON for all rows, without ephemeral columns (ovsdb(5), OVS
+ * 3.1 and 3.5). Keys that start with `_` are metadata, such as `_date`.
  * @throws LabError 'source/unreadable'
  */
 export function parseOvsdbBackup(text: string): OvsdbRowDigests {
   const [, rowsJson] = text.split('\n').filter((line) => line.startsWith('{'));
   const rows = new Map<string, OvsdbRowDigest>();
   try {
-    for (const [name, content] of Object.entries(v.parse(transactionSchema, JSON.parse(rowsJson ?? '')))) {
-      if (name.startsWith('_')) continue;
+    for (const [table, content] of Object.entries(v.parse(transactionSchema, JSON.parse(rowsJson ?? '')))) {
+      if (table.startsWith('_')) continue;
       for (const [uuid, row] of Object.entries(v.parse(tableSchema, content))) {
         const columns = Object.entries(row).filter(([column]) => !column.startsWith('_'));
         const rowName = [row['name'], row['logical_port']].find((one) => typeof one === 'string');
         const digest = JSON.stringify(columns.toSorted(([a], [b]) => (a < b ? -1 : 1)));
-        rows.set(uuid, { table: name, name: rowName ?? '', digest });
+        rows.set(uuid, { table, name: rowName ?? '', digest });
       }
     }
   } catch (cause) {
@@ -100,24 +101,24 @@ export async function readOvsdbRows(
 /**
  * Describes the writes of an active server that its backup lacks, as a sentence without a full stop, or returns null if
  * there are none. Rows that clients change during the comparison do not count, because they are still being replicated.
- * @param timeout how many milliseconds to wait for the backup to receive the missing rows
+ * @param timeoutMs how long to wait for the backup to receive the missing rows
  * @param socket the socket of the active server, if that is not the default one
  * @throws LabError 'command/*' | 'source/unreadable'
  */
 export async function describeUnreplicatedWrites(
   operator: Operator,
   database: OvsdbDatabaseRef,
-  active: string,
-  backup: string,
+  activeNode: string,
+  backupNode: string,
   { timeout = 0, socket }: { readonly timeout?: number; readonly socket?: string } = {},
 ): Promise<string | null> {
   // The active server is read twice: before the backup is read, and after. A row is pending if it is the same in both
   // readings, but differs on the backup.
-  const activeRowsBefore = await readOvsdbRows(operator, active, database, socket);
-  const backupRows = await readOvsdbRows(operator, backup, database);
+  const activeRowsBefore = await readOvsdbRows(operator, activeNode, database, socket);
+  const backupRows = await readOvsdbRows(operator, backupNode, database);
   const differingRows = Object.values(diffOvsdbRows(activeRowsBefore, backupRows)).flat();
   if (differingRows.length === 0) return null;
-  const activeRowsAfter = await readOvsdbRows(operator, active, database, socket);
+  const activeRowsAfter = await readOvsdbRows(operator, activeNode, database, socket);
   const differsFromActive = (rows: OvsdbRowDigests, uuid: string) =>
     rows.get(uuid)?.digest !== activeRowsAfter.get(uuid)?.digest;
   let pendingRows = [...new Map([...backupRows, ...activeRowsAfter])].filter(
@@ -130,9 +131,9 @@ export async function describeUnreplicatedWrites(
   for (let [nextPendingRow] = pendingRows; nextPendingRow !== undefined; [nextPendingRow] = pendingRows) {
     const [uuid, { table }] = nextPendingRow;
     const remainingMs = deadline - Date.now();
-    const waitForChange = remainingMs > 0 ? await watchRow(operator, backup, database, { table, uuid }) : null;
-    const currentBackupRows = await readOvsdbRows(operator, backup, database);
-    pendingRows = pendingRows.filter(([one]) => differsFromActive(currentBackupRows, one));
+    const waitForChange = remainingMs > 0 ? await watchRow(operator, backupNode, database, { table, uuid }) : null;
+    const currentBackupRows = await readOvsdbRows(operator, backupNode, database);
+    pendingRows = pendingRows.filter(([pendingUuid]) => differsFromActive(currentBackupRows, pendingUuid));
     const isTimedOut = waitForChange === null;
     if (isTimedOut) break;
     if (differsFromActive(currentBackupRows, uuid)) await waitForChange(remainingMs);
@@ -140,37 +141,41 @@ export async function describeUnreplicatedWrites(
   const rows = pendingRows.map(([, row]) => row);
   return rows.length === 0
     ? null
-    : `${database.short} on ${backup} lacks writes of ${active} to ${describeOvsdbRows(rows)}`;
+    : `${database.short} on ${backupNode} lacks writes of ${activeNode} to ${describeOvsdbRows(rows)}`;
 }
 
 /**
- * Describes the writes that `node` has and `other` lacks, for two replicas of which neither replicates from the other.
- * Returns null if there are none.
- * A row that only `node` has (`missing`) always counts. A row that differs (`changed`), or that only `other` has
- * (`surplus`), is ambiguous, because either replica may have written it last. Such rows count if the file on `node` was
- * written later, or if the order is unknown.
+ * Describes the writes that `source` has and `survivor` lacks, for two replicas of which neither replicates from the
+ * other. Returns null if there are none. A row that only the source has always counts. A row that differs, or that only
+ * the survivor has, is ambiguous, because either replica may have written it last. Such rows count if the source's file
+ * was written later, or if the order is unknown.
  * @throws LabError 'command/*' | 'source/unreadable'
  */
 export async function describeDivergentWrites(
   operator: Operator,
   database: OvsdbDatabaseRef,
-  node: string,
-  other: string,
+  source: string,
+  survivor: string,
 ): Promise<string | null> {
-  const { missing, changed, surplus } = diffOvsdbRows(
-    excludeTestRows(await readOvsdbRows(operator, node, database)),
-    excludeTestRows(await readOvsdbRows(operator, other, database)),
+  const {
+    missing: onlyOnSource,
+    changed,
+    surplus: onlyOnSurvivor,
+  } = diffOvsdbRows(
+    excludeTestRows(await readOvsdbRows(operator, source, database)),
+    excludeTestRows(await readOvsdbRows(operator, survivor, database)),
   );
-  const ambiguousRows = [...changed, ...surplus];
-  const [nodeWrittenAt, otherWrittenAt] =
-    ambiguousRows.length === 0
-      ? [0, 0]
-      : [await readLastWriteTime(operator, database, node), await readLastWriteTime(operator, database, other)];
-  const mayNodeBeNewer = nodeWrittenAt === null || otherWrittenAt === null || nodeWrittenAt > otherWrittenAt;
-  const rows = [...missing, ...(mayNodeBeNewer ? ambiguousRows : [])];
+  const ambiguousRows = [...changed, ...onlyOnSurvivor];
+  const rows = [...onlyOnSource];
+  if (ambiguousRows.length > 0) {
+    const sourceWrittenAt = await readLastWriteTime(operator, database, source);
+    const survivorWrittenAt = await readLastWriteTime(operator, database, survivor);
+    const isOrderUnknown = sourceWrittenAt === null || survivorWrittenAt === null;
+    if (isOrderUnknown || sourceWrittenAt > survivorWrittenAt) for (const row of ambiguousRows) rows.push(row);
+  }
   return rows.length === 0
     ? null
-    : `${database.short} on ${other} lacks writes of ${node} to ${describeOvsdbRows(rows)}`;
+    : `${database.short} on ${survivor} lacks writes of ${source} to ${describeOvsdbRows(rows)}`;
 }
 
 /**

@@ -2,25 +2,22 @@
   import Mark from '../../parts/mark.svelte';
   import type { NodeEntitySummary } from './node-entities.ts';
 
-  /**
-   * A badge with the number of objects (such as instances) that are specific to a node. It appears on the node's tile,
-   * its compact form on the canvas.
-   */
+  /** A badge on a node's tile, with the number of entities (such as instances) that are specific to the node. */
   interface Props {
-    holds: NodeEntitySummary;
+    entities: NodeEntitySummary;
   }
-  let { holds }: Props = $props();
+  let { entities }: Props = $props();
 </script>
 
 <!-- Hidden from screen readers, because the tile's accessible name has the same information. -->
 <span
   class="holds"
-  class:pending={holds.pending}
-  class:failed={holds.failed}
-  class:old={holds.isStale}
+  class:pending={entities.pending}
+  class:failed={entities.failed}
+  class:old={entities.isStale}
   aria-hidden="true"
 >
-  {#if holds.failed}<Mark kind="warn" size={12} />{/if}{holds.count}
+  {#if entities.failed}<Mark kind="warn" size={12} />{/if}{entities.count}
 </span>
 
 <style>

@@ -73,7 +73,7 @@
   <PanelHead
     title={drills.title}
     note={drill.at === null ? '' : measured.faultAt(formatTimeWithDay(drill.at, lab.presentTime))}
-    close={words.close}
+    closeLabel={words.close}
     onClose={drills.isUnderWay ? undefined : () => drills.close()}
   >
     <p class="watch">
@@ -100,7 +100,7 @@
     {#if drills.error !== null}
       <p class="error" role="alert">
         <Mark kind="danger" /><span>
-          <RichText advice text={[drills.error.message, drills.error.fix ?? ''].join(' ').trim()} />
+          <RichText isAdvice text={[drills.error.message, drills.error.fix ?? ''].join(' ').trim()} />
         </span>
       </p>
     {/if}

@@ -1,13 +1,14 @@
 const storageKey = 'quorate.firstLab';
 
+/** Stored in place of a lab's name to turn the suggestions off. */
+const noFirstLab = '';
+
 /**
- * Records a finished deploy in the browser's storage. Only the first deploy is recorded. If no other lab exists then,
- * the screen of the deployed lab suggests first steps. Otherwise the user is not new, and an empty name is stored, so
- * that no lab suggests them.
- * @param isOnly whether there is no other lab
+ * Records the first finished deploy in the browser's storage, so that the screen of that lab suggests first steps. If
+ * other labs exist then, the user is not new, and no lab suggests them.
  */
-export function rememberDeploy(storage: Storage, lab: string, isOnly: boolean): void {
-  if (readFirstLab(storage) === null) writeFirstLab(storage, isOnly ? lab : '');
+export function rememberDeploy(storage: Storage, lab: string, isOnlyLab: boolean): void {
+  if (readFirstLab(storage) === null) writeFirstLab(storage, isOnlyLab ? lab : noFirstLab);
 }
 
 /** Whether this is the user's first lab, and its suggestions were not dismissed. */
@@ -17,18 +18,18 @@ export function isFirstLab(storage: Storage, lab: string): boolean {
 
 /** Dismisses the suggestions permanently. */
 export function dismissFirstLab(storage: Storage): void {
-  writeFirstLab(storage, '');
+  writeFirstLab(storage, noFirstLab);
 }
 
 /**
- * Returns the name of the first lab: empty once dismissed, and null before the first deploy. If storage is unavailable
- * it returns an empty string, so that nothing is ever suggested.
+ * Returns the name of the first lab, or null before the first deploy. Returns `noFirstLab` if the suggestions are off
+ * or storage is unavailable.
  */
 function readFirstLab(storage: Storage): string | null {
   try {
     return storage.getItem(storageKey);
   } catch {
-    return '';
+    return noFirstLab;
   }
 }
 

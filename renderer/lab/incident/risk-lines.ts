@@ -13,20 +13,21 @@ export interface RiskLine {
 /**
  * Builds the incident card's lines on what is at risk: first the writes that Keep writing has counted, then the risks
  * that follow from the lab's state.
+ * @param writing null if Keep writing is off
  */
 export function buildRiskLines(
-  risks: readonly string[],
+  stateRisks: readonly string[],
   writing: Pick<WritingView, 'acknowledged' | 'lost' | 'atRisk' | 'risks'> | null,
 ): readonly RiskLine[] {
-  const stateRisks = risks.map((text): RiskLine => ({ mark: 'warn', text }));
-  if (writing === null) return stateRisks;
-  const { acknowledged, lost, atRisk } = writing;
-  // Each entry of `writing.risks` counts acknowledged writes that only these nodes have.
-  const countedRisks = writing.risks.map(({ count, nodes }): RiskLine => ({
+  const stateRiskLines = stateRisks.map((text): RiskLine => ({ mark: 'warn', text }));
+  if (writing === null) return stateRiskLines;
+  const { acknowledged: acknowledgedCount, lost: lostCount, atRisk: atRiskCount } = writing;
+  const writesAtRiskLines = writing.risks.map(({ count, nodes }): RiskLine => ({
     mark: 'warn',
     text: words.only(count, nodes),
   }));
-  if (lost !== null && lost > 0) return [{ mark: 'danger', text: words.lost(lost) }, ...countedRisks, ...stateRisks];
-  const isSafe = acknowledged > 0 && lost === 0 && atRisk === 0;
-  return [...(isSafe ? [{ mark: 'ok', text: words.noneLost } as const] : countedRisks), ...stateRisks];
+  if (lostCount !== null && lostCount > 0)
+    return [{ mark: 'danger', text: words.lost(lostCount) }, ...writesAtRiskLines, ...stateRiskLines];
+  const isSafe = acknowledgedCount > 0 && lostCount === 0 && atRiskCount === 0;
+  return [...(isSafe ? [{ mark: 'ok', text: words.noneLost } as const] : writesAtRiskLines), ...stateRiskLines];
 }

@@ -17,7 +17,7 @@ export interface ReplicaRow {
   readonly replica: Replica;
   /** Whether the replica disagrees with the others about the leader. */
   readonly disagrees: boolean;
-  /** The leader according to this replica, or null. */
+  /** The leader according to this replica. Null if it names none, or the database has no leaders. */
   readonly believedLeader: string | null;
 }
 
@@ -52,27 +52,26 @@ export function listServiceFacts(view: LabView, node: NodeView, rows: readonly R
 function describeServiceState(node: NodeView, rows: readonly ReplicaRow[]): string {
   if (node.state !== 'running') return words.service.notRunning;
   // The product lists its services whether they run or not. Only a response proves that one does.
-  return rows.some(({ replica }) => replica.answers && replica.kind !== 'none')
-    ? words.service.running
-    : words.service.enabled;
+  const hasRespondingReplica = rows.some(({ replica }) => replica.answers && replica.kind !== 'none');
+  return hasRespondingReplica ? words.service.running : words.service.enabled;
 }
 
 /** Lists everything that the product reports about a member, for the side panel. */
 export function listMemberFacts({ status, message, role, address, facts = [] }: MemberView): readonly Fact[] {
   const { columns } = labWords.lab;
   // A `plain` value is prose, and any other value is shown as code.
-  const fact = (name: string, value: string | null | undefined, style = { plain: true }): readonly Fact[] =>
+  const factIfSet = (name: string, value: string | null | undefined, style = { plain: true }): readonly Fact[] =>
     value === null || value === undefined || value === '' ? [] : [{ name, value, ...style }];
   return [
-    ...fact(columns.status, status),
-    ...fact(columns.message, message),
-    ...fact(columns.role, role),
-    ...fact(columns.address, address, { plain: false }),
-    ...facts.flatMap(({ label, value }) => fact(label, value)),
+    ...factIfSet(columns.status, status),
+    ...factIfSet(columns.message, message),
+    ...factIfSet(columns.role, role),
+    ...factIfSet(columns.address, address, { plain: false }),
+    ...facts.flatMap(({ label, value }) => factIfSet(label, value)),
   ];
 }
 
-/** Lists what the engine reports about a node's container. The facts in `more` are collapsed at first. */
+/** Lists what the engine reports about a node's container. */
 export function listContainerFacts(
   lab: string,
   node: NodeView,

@@ -10,7 +10,7 @@ export const proofWords = {
     columns: { node: 'Node', predicted: 'Predicted', happened: 'Happened', seconds: 'Without writes' },
     waits: 'not tried yet',
     runs: 'being tried',
-    notTried: (why?: string) => (why === undefined ? 'not tried' : `not tried: ${why}`),
+    notTried: (reason?: string) => (reason === undefined ? 'not tried' : `not tried: ${reason}`),
     puttingBack: 'Restoring the lab…',
     cancelled: 'The proof was cancelled.',
     failed: 'The proof has failed.',

@@ -18,22 +18,22 @@ function excerpt(value: string): string {
 }
 
 /**
- * The user interface texts of walkthroughs: their cards on the home page, and the pane beside the drawing of the lab.
- * In a dialog, `…Lead` is the explanation under the title, and `…Go` is the confirm button.
+ * The user interface texts of walkthroughs: their list on the home page, their dialogs, and the pane beside the canvas.
+ * A *lead* is the explanation under a dialog's title.
  */
 export const walkthroughWords = {
   walkthrough: {
     section: 'Learn',
-    sectionNote: (all: number, done: number) =>
-      `${formatCountWithNoun(all, 'walkthrough')} on real labs${done === 0 ? '' : `, ${String(done)} finished`}`,
+    sectionNote: (total: number, done: number) =>
+      `${formatCountWithNoun(total, 'walkthrough')} on real labs${done === 0 ? '' : `, ${String(done)} finished`}`,
     lead: 'Each one runs on a real cluster, with checks that see what you did.',
     all: 'All walkthroughs…',
     allTitle: 'All walkthroughs',
-    partDone: (done: number, all: number) => `${String(done)} of ${String(all)} finished`,
+    partDone: (done: number, total: number) => `${String(done)} of ${String(total)} finished`,
     ownFiles: 'Your own files',
-    minutes: (number: number) => formatCountWithNoun(Math.ceil(number), 'minute'),
+    minutes: (minutes: number) => formatCountWithNoun(Math.ceil(minutes), 'minute'),
     needs: (nodes: number, recipe: string) => `${recipe}, ${formatCountWithNoun(nodes, 'node')}`,
-    progress: (done: number, all: number) => `${String(done)} of ${String(all)} steps done`,
+    progress: (done: number, total: number) => `${String(done)} of ${String(total)} steps done`,
     finished: 'Finished',
     start: 'Start',
     resume: 'Continue',
@@ -53,7 +53,7 @@ export const walkthroughWords = {
       'This walkthrough is not part of Quorate. It offers these commands, and they can do anything in its lab:',
     commands: 'Commands',
     fileMistakes: 'The file has mistakes. Correct them in your editor. This list updates when you save.',
-    byItself: (on: string) => `${on}, automatically`,
+    byItself: (location: string) => `${location}, automatically`,
     fileWarnings: 'These lines may not be interpreted as intended.',
     fileLab: (lab: string) => `Lab: ${lab}`,
     commandCount: (commands: number) => formatCountWithNoun(commands, 'command'),
@@ -74,24 +74,25 @@ export const walkthroughWords = {
 
     pane: 'Walkthrough',
     width: 'Width of the walkthrough',
-    step: (title: string, at: number, all: number) => `Step ${String(at)} of ${String(all)} · ${title}`,
+    step: (title: string, stepNumber: number, total: number) =>
+      `Step ${String(stepNumber)} of ${String(total)} · ${title}`,
     close: 'Hide the walkthrough',
     more: 'More about this walkthrough',
     restart: 'Restart this step…',
     startFrom: 'Go to a step',
     leave: 'End the walkthrough',
-    goTo: (number: number, title: string) => `${String(number)}. ${title}`,
+    goTo: (stepNumber: number, title: string) => `${String(stepNumber)}. ${title}`,
     state: { done: 'Done', skipped: 'Skipped', todo: 'Not done yet' },
     fast: 'Restores a snapshot',
     slow: 'Runs the steps before it first',
 
-    jumpTitle: (number: number) => `Go to step ${String(number)}?`,
+    jumpTitle: (stepNumber: number) => `Go to step ${String(stepNumber)}?`,
     restartTitle: 'Restart this step?',
     jumpLead: (step: string) => `The lab is restored to the start of "${step}". All changes since then are lost.`,
     jumpLeadSlow: (step: string) =>
       `The lab is restored to an earlier state, and Quorate runs the steps up to "${step}". Your own changes are lost.`,
     jumpGo: 'Restore the lab',
-    showStep: (number: number) => `Show step ${String(number)}`,
+    showStep: (stepNumber: number) => `Show step ${String(stepNumber)}`,
     missed: (steps: readonly number[]) =>
       `You skipped ${plural(steps.length, 'step', 'steps')} ${formatList(steps.map(String))}, so the lab may not be as this step expects.`,
     catchUp: 'Prepare the lab…',
@@ -107,7 +108,7 @@ export const walkthroughWords = {
     type: (node: string) => `Type into the terminal of ${node}, without Enter`,
     run: 'Run',
     runAgain: 'Again',
-    runOn: (node: string, again: boolean) => `Run ${again ? 'again ' : ''}on ${node}`,
+    runOn: (node: string, isRepeat: boolean) => `Run ${isRepeat ? 'again ' : ''}on ${node}`,
     ran: 'Done',
     running: 'Running',
     commandFailed: 'Failed',
@@ -164,7 +165,7 @@ export const walkthroughWords = {
     ownCommand: 'Same as',
 
     checks: 'Checks',
-    checksDone: (done: number, all: number) => `${String(done)} of ${String(all)} checks are done`,
+    checksDone: (done: number, total: number) => `${String(done)} of ${String(total)} checks are done`,
     asking: 'Checking…',
     unknown: 'Could not check',
     check: { done: 'Done', open: 'Not done yet', unknown: 'Could not check' },
@@ -180,10 +181,10 @@ export const walkthroughWords = {
     solve: 'Do it for me',
     end: 'Summary',
     learned: 'What you learned',
-    stepsDone: (done: number, all: number) =>
-      done === all
+    stepsDone: (done: number, total: number) =>
+      done === total
         ? 'All steps are done.'
-        : `${String(done)} of ${formatCountWithNoun(all, 'step')} done. You skipped:`,
+        : `${String(done)} of ${formatCountWithNoun(total, 'step')} done. You skipped:`,
     nextOne: 'Next walkthrough',
     nextTitle: (title: string) => `Next: ${title}`,
     thisLab: 'This lab',

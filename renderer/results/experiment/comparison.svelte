@@ -49,7 +49,7 @@
   {/each}
   {#each views as view (view.id)}<Outcome {view} />{/each}
   <div class="across"><FigureTable name={words.comparison} {rows} /></div>
-  {#each views as view (view.id)}<div class="plot"><Plot {view} atLeast={longestMs} /></div>{/each}
+  {#each views as view (view.id)}<div class="plot"><Plot {view} minDurationMs={longestMs} /></div>{/each}
 </div>
 
 <style>

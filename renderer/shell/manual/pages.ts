@@ -5,10 +5,10 @@ export interface ManualPage extends BuiltManualPage {
   readonly path: string;
 }
 
-const root = '../../../';
+const projectRoot = '../../../';
 // A plugin in `vite.config.ts` converts the Markdown files. They are part of the bundle, so the manual needs no
 // network.
-const files = import.meta.glob<BuiltManualPage>(
+const pagesByImportPath = import.meta.glob<BuiltManualPage>(
   [
     '../../../README.md',
     '../../../docs/*.md',
@@ -17,16 +17,21 @@ const files = import.meta.glob<BuiltManualPage>(
   ],
   { eager: true, query: '?manual', import: 'default' },
 );
-const pagesByPath = new Map(Object.entries(files).map(([file, page]) => [file.slice(root.length), page]));
+const pagesByPath = new Map(
+  Object.entries(pagesByImportPath).map(([file, page]) => [file.slice(projectRoot.length), page]),
+);
 
-const pictures = import.meta.glob<string>('../../../docs/pictures/*.png', { eager: true, import: 'default' });
+const pictureUrlsByImportPath = import.meta.glob<string>('../../../docs/pictures/*.png', {
+  eager: true,
+  import: 'default',
+});
 
 /**
  * Returns the URL of a picture in the app's bundle.
- * @param url the picture's URL as it is written on the page at `from`
+ * @param url the picture's URL as it is written on the page at `pagePath`
  */
-export const findManualPictureUrl = (url: string, from: string): string | undefined =>
-  pictures[`${root}${resolveManualLink(url, from)?.path}`];
+export const findManualPictureUrl = (url: string, pagePath: string): string | undefined =>
+  pictureUrlsByImportPath[`${projectRoot}${resolveManualLink(url, pagePath)?.path}`];
 
 /** The page that the manual opens with. */
 export const firstManualPage = 'docs/app.md';

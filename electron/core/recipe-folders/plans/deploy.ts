@@ -23,11 +23,10 @@ import { waitForMembersStep } from './waits.ts';
 /**
  * Plans the deploy of a lab from a recipe folder, or the completion of an interrupted deploy. The founders are the
  * nodes that form the cluster with the recipe's `bootstrap` steps; the other nodes run its `join` steps. A node is
- * marked, with a marker file, once it has run all its steps, and is unfinished until then. There are four cases:
+ * unfinished until it has run all its steps, which a marker file then records. There are three cases:
  * - No cluster is requested: the nodes are only started and prepared.
- * - No node is marked: the founders start or resume `bootstrap`, and the others join. The founders remember which steps
- *   have succeeded, and nothing is erased.
- * - Some nodes are unfinished, and the recipe has no `join` steps: the same plan as if no node were marked.
+ * - All nodes are unfinished, or some are and the recipe has no `join` steps: the founders start or resume `bootstrap`,
+ *   and the others join. The founders remember which steps have succeeded, and nothing is erased.
  * - Otherwise the cluster exists: each unfinished node that has begun to join leaves the cluster and is recreated. Then
  *   all unfinished nodes join.
  * @param image see `Recipe.image`
@@ -36,19 +35,19 @@ import { waitForMembersStep } from './waits.ts';
 export function planFolderDeploy(file: RecipeFile, lab: LabContext, image: string): readonly Step[] {
   const { request, subnets, found: resources, view } = lab;
   const nodes = listNodesToDeploy(request, resources);
-  const hasRun = (node: string) => resources.nodes.some((one) => one.node === node && one.state !== 'created');
-  // A node that does not report whether it has the marker counts as marked, so that it is never erased.
+  const wasStarted = (node: string) => resources.nodes.some((one) => one.node === node && one.state !== 'created');
+  // A node that does not report whether it has the marker counts as finished, so that it is never erased.
   const unfinishedNodes = nodes.filter(
-    (node) => !hasRun(node) || view?.nodes.some((one) => one.name === node && one.unfinished),
+    (node) => !wasStarted(node) || view?.nodes.some((one) => one.name === node && one.unfinished),
   );
   const setUpSteps = imageAndNetworkSteps(request, subnets, image, buildFolderNodeKind(file, lab));
   const planner = new NodeSetupPlanner(file, lab);
   if (!shouldFormCluster(request))
     return [...setUpSteps, planner.start(nodes), ...planner.prepare(nodes, getFoundingMembers(nodes))];
-  // Without `join`, every node is a founder, so unmarked nodes resume `bootstrap` even if other nodes are marked.
+  // Without `join`, every node is a founder, so unfinished nodes resume `bootstrap` even if others are finished.
   const resumesBootstrap = unfinishedNodes.length > 0 && file.join.length === 0;
-  const isNoNodeMarked = unfinishedNodes.length === nodes.length;
-  if (isNoNodeMarked || resumesBootstrap) {
+  const areAllUnfinished = unfinishedNodes.length === nodes.length;
+  if (areAllUnfinished || resumesBootstrap) {
     const founders = file.founders === 'all' ? nodes : nodes.slice(0, 1);
     return [
       ...setUpSteps,
@@ -58,24 +57,25 @@ export function planFolderDeploy(file: RecipeFile, lab: LabContext, image: strin
       ...planner.join(nodes.slice(founders.length), getFoundingMembers(founders)),
     ];
   }
-  refuseRemoved(lab, unfinishedNodes);
+  refuseIfNodeWasRemoved(lab, unfinishedNodes);
   // Nodes join one after the other. The first unfinished node may have begun to join even if nothing shows it. A later
   // node counts as partly joined only if it shows a sign of joining.
-  const partlyJoined = unfinishedNodes.filter(
-    (node, index) => hasRun(node) && (index === 0 || hasSignOfJoining(view, node)),
+  const partlyJoinedNodes = unfinishedNodes.filter(
+    (node, index) => wasStarted(node) && (index === 0 || hasSignOfJoining(view, node)),
   );
   const members = getStepMembers(file, view);
-  // The steps to run before and after the containers of the partly joined nodes are replaced.
-  const { before, after } = planDiscardPartialMembers(file, lab, partlyJoined);
+  const { before: stepsBeforeReplacement, after: stepsAfterReplacement } = planDiscardPartialMembers(
+    file,
+    lab,
+    partlyJoinedNodes,
+  );
   return [
     ...setUpSteps,
-    ...before,
-    { ...planner.start(nodes), replacedNodes: partlyJoined },
-    ...after,
+    ...stepsBeforeReplacement,
+    { ...planner.start(nodes), replacedNodes: partlyJoinedNodes },
+    ...stepsAfterReplacement,
     ...planner.prepare(unfinishedNodes, { ...members, all: nodes }),
     ...planner.join(unfinishedNodes, members),
-    // `before: null` adds no members of an earlier view to the wait. `size` is the cluster's size, for an exported
-    // script. `old` lists the nodes that were already set up, and only need to reconnect.
     waitForMembersStep('healthy', nodes, {
       before: null,
       size: nodes.length,
@@ -92,28 +92,32 @@ export function planFolderAddMember(file: RecipeFile, lab: LabContext & { readon
   const { node, found: resources, view } = lab;
   const planner = new NodeSetupPlanner(file, lab);
   if (!shouldFormCluster(lab.request)) {
-    const all = [...new Set([...resources.nodes.map((one) => one.node), node])].toSorted();
-    return [planner.start([node]), ...planner.prepare([node], getFoundingMembers(all))];
+    const allNodes = [...new Set([...resources.nodes.map((one) => one.node), node])].toSorted();
+    return [planner.start([node]), ...planner.prepare([node], getFoundingMembers(allNodes))];
   }
-  // If this is a retry, the node already exists. If it has finished its setup, only wait for it and for the members
-  // that work in the current view (`before`). Otherwise recreate it.
-  const hasRun = resources.nodes.some((one) => one.node === node && one.state !== 'created');
-  const existingNode = hasRun ? view?.nodes.find(({ name }) => name === node) : undefined;
+  // On a retry, the node already exists. If it has finished its setup, the plan only waits. Otherwise it recreates the
+  // node.
+  const wasStarted = resources.nodes.some((one) => one.node === node && one.state !== 'created');
+  const existingNode = wasStarted ? view?.nodes.find(({ name }) => name === node) : undefined;
   if (existingNode !== undefined && existingNode.unfinished !== true)
     return [waitForMembersStep(`joined:${node}`, [node], { before: view, size: resources.nodes.length })];
   refuseWhileNodeUnfinished(lab, node);
   const members = getStepMembers(file, view);
   const nodesToRecreate = existingNode === undefined ? [] : [node];
-  const { before, after } = planDiscardPartialMembers(file, lab, nodesToRecreate);
-  const checks = file.join.filter(({ check }) => check);
+  const { before: stepsBeforeReplacement, after: stepsAfterReplacement } = planDiscardPartialMembers(
+    file,
+    lab,
+    nodesToRecreate,
+  );
+  const checks = file.join.filter(({ check: isCheck }) => isCheck);
   const leavesOnUndo = true;
   return [
-    // The checks of `join` run before the new node exists, so `isNodeDown` omits those that would run on it.
+    // The checks run before the new node exists, so those that would run on it are omitted.
     ...new FileStepPlanner(lab).plan({ id: 'check', steps: checks, nodes: [node], members, isNodeDown: true }),
-    ...before,
-    // An undo first runs `leave` (see `join`), then removes the container, and finally runs `afterUndo`.
+    ...stepsBeforeReplacement,
+    // An undo first runs the recipe's `leave` steps, then removes the container, and finally runs `afterUndo`.
     { ...planner.start([node]), replacedNodes: nodesToRecreate, afterUndo: planner.commands('forget', node, members) },
-    ...after,
+    ...stepsAfterReplacement,
     ...planner.prepare([node], withMember(members, node)),
     ...planner.join([node], members, leavesOnUndo),
   ];
@@ -133,12 +137,12 @@ const getFoundingMembers = (nodes: readonly string[]): StepMembers => ({
 });
 
 /** Refuses the deploy if a node has finished its setup, but is outside the cluster because it was removed since. */
-function refuseRemoved({ request, view }: LabContext, unfinishedNodes: readonly string[]): void {
-  const removed = view?.nodes.find(({ name, outside }) => outside === true && !unfinishedNodes.includes(name));
-  if (removed === undefined) return;
-  throw new LabError('input/invalid', `${removed.name} was a member, and cannot join again with its old data.`, {
+function refuseIfNodeWasRemoved({ request, view }: LabContext, unfinishedNodes: readonly string[]): void {
+  const removedNode = view?.nodes.find(({ name, outside }) => outside === true && !unfinishedNodes.includes(name));
+  if (removedNode === undefined) return;
+  throw new LabError('input/invalid', `${removedNode.name} was a member, and cannot join again with its old data.`, {
     field: 'lab',
-    fix: `Replace it: ${quoteRemedy(request.name, { do: 'replace-member', node: removed.name })}`,
+    fix: `Replace it: ${quoteRemedy(request.name, { do: 'replace-member', node: removedNode.name })}`,
   });
 }
 
@@ -167,8 +171,8 @@ class NodeSetupPlanner {
   }
 
   /**
-   * Builds the steps by which the founders form the cluster. A recipe step can save its output in a variable for later
-   * steps. These steps are planned on a copy of the planner (`branch`), so the `join` steps do not get their variables.
+   * Builds the steps by which the founders form the cluster. They are planned on a copy of the step planner, so that
+   * the `join` steps do not get the variables in which they save their output.
    */
   bootstrap(nodes: readonly string[]): readonly Step[] {
     const { bootstrap: steps } = this.file;
@@ -188,26 +192,32 @@ class NodeSetupPlanner {
    */
   join(nodes: readonly string[], membersBefore: StepMembers, leavesOnUndo = false): readonly Step[] {
     return nodes.flatMap((node, index) => {
-      const joined = nodes.slice(0, index + 1);
-      const members = joined.reduce(withMember, membersBefore);
+      const joinedNodes = nodes.slice(0, index + 1);
+      const members = joinedNodes.reduce(withMember, membersBefore);
       const id = `join:${node}`;
       const [firstStep, ...laterSteps] = this.#stepPlanner
         .branch()
-        .plan({ id, steps: this.file.join.filter(({ check }) => !check), nodes: [node], members, label: node });
+        .plan({
+          id,
+          steps: this.file.join.filter(({ check: isCheck }) => !isCheck),
+          nodes: [node],
+          members,
+          label: node,
+        });
       const undo = leavesOnUndo ? [unmarkMemberCommand(node), ...this.commands('leave', node, members)] : [];
       // `nothingToUndo` always returns false, so that every failure of an undo command is reported to the user.
       const withUndo = (step: StepOf<'commands'>) =>
         leavesOnUndo ? { ...step, undo, nothingToUndo: () => false } : step;
-      // The wait covers `waitedFor`, plus the members that worked in the view given as `before`. In an existing lab, it
-      // is therefore enough to list the new nodes. A new lab has no view yet, so all members are listed.
-      const waitedFor = this.lab.view === null ? members.all : joined;
+      // The wait also covers the members that work in the lab's current view, so only the new nodes need listing. A new
+      // lab has no view yet, so all its members are listed.
+      const awaitedNodes = this.lab.view === null ? members.all : joinedNodes;
       // The first step carries the undo of the whole join.
       return [
         ...(firstStep === undefined ? [] : [withUndo(firstStep)]),
         ...laterSteps,
         markStep(`mark:${node}`, [node]),
         {
-          ...waitForMembersStep(`joined:${node}`, waitedFor, { before: this.lab.view, size: members.all.length }),
+          ...waitForMembersStep(`joined:${node}`, awaitedNodes, { before: this.lab.view, size: members.all.length }),
           title: `Wait until ${node} is a working member`,
         },
       ];

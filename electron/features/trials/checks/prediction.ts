@@ -25,31 +25,34 @@ export const getIdleHeadline = (view: LabView): Verdict => computeVerdict(asIdle
 export type WritePrediction = Pick<TrialResult, 'headline' | 'predicted' | 'reason' | 'maybe'>;
 
 /**
- * Returns whether the headline predicts that writes work after losing `node`, which is so if it lists the node as
- * `expendable`. With null, predicts for the lab as it is.
+ * Predicts from the headline whether writes work after losing `lostNode`, or in the lab as it is if `lostNode` is null.
+ * The headline promises to survive the loss of only those nodes that it lists as `expendable`.
  */
-export function predictWrites(view: LabView, node: string | null): WritePrediction {
+export function predictWrites(view: LabView, lostNode: string | null): WritePrediction {
   const { text: headline, expendable } = getIdleHeadline(view);
-  const result = canWrite(asIdleView(view), node === null ? [] : [node]);
-  if (result.can) return { headline, predicted: node === null || expendable.includes(node), reason: null };
-  return { headline, predicted: false, reason: result.why, ...(result.maybe === true ? { maybe: true } : {}) };
+  const writability = canWrite(asIdleView(view), lostNode === null ? [] : [lostNode]);
+  if (writability.can) return { headline, predicted: lostNode === null || expendable.includes(lostNode), reason: null };
+  return {
+    headline,
+    predicted: false,
+    reason: writability.why,
+    ...(writability.maybe === true ? { maybe: true } : {}),
+  };
 }
 
 /**
- * Compares a prediction with what happened: `too-much` if the headline promised writes that failed, `too-careful` if it
- * ruled out writes that worked, and otherwise `right`. `maybe` means that the headline did not rule writes out, so
- * either outcome is right.
+ * Compares a prediction with the outcome: `too-much` if the headline promised writes that failed, `too-careful` if it
+ * ruled out writes that worked, and otherwise `right`.
  */
-export function judgePrediction({ predicted, maybe }: WritePrediction, happened: ProofOutcome): ProofJudgement {
-  if (predicted) return happened === 'writes' ? 'right' : 'too-much';
-  return happened === 'writes' && maybe !== true ? 'too-careful' : 'right';
+export function judgePrediction({ predicted, maybe }: WritePrediction, outcome: ProofOutcome): ProofJudgement {
+  if (predicted) return outcome === 'writes' ? 'right' : 'too-much';
+  const ruledOutWrites = maybe !== true;
+  return outcome === 'writes' && ruledOutWrites ? 'too-careful' : 'right';
 }
 
 /**
- * Waits until the lab's headline has been unchanged for a while and is decided, then returns the view. The headline is
- * undecided while the state is unknown or an election is under way. Before returning, it has the lab's warning checks
- * run once more, in case one is about to change the headline. On timeout, returns the latest view.
- * @param options `steady`: how long the headline must be unchanged, in milliseconds
+ * Waits until the lab's headline is decided and has been unchanged for `stableForMs`, then returns the view. The
+ * headline is undecided while the state is unknown or an election is under way. On timeout, returns the latest view.
  * @throws LabError 'cancelled' | 'input/unknown'
  */
 export async function waitForStableHeadline(
@@ -61,26 +64,30 @@ export async function waitForStableHeadline(
     JSON.stringify([getIdleHeadline(view).text, getIdleHeadline(view).expendable]);
   let latestView = await labs.inspect(lab, { timeout: planInspectTimeoutMs });
   let changedAt = Date.now();
-  const changes = new ConditionWaiter(defaultWriteIntervalMs);
+  const waiter = new ConditionWaiter(defaultWriteIntervalMs);
   const onView = (view: LabView) => {
     if (getHeadlineKey(view) !== getHeadlineKey(latestView)) changedAt = Date.now();
     latestView = view;
   };
-  const unsubscribe = subscribeToLabViews({ labs }, lab, onView, (error) => changes.end(error));
+  const unsubscribe = subscribeToLabViews({ labs }, lab, onView, (error) => waiter.end(error));
   const isDecided = () => {
     const writability = canWrite(asIdleView(latestView), []);
     return writability.can || (writability.cause !== 'unknown' && writability.cause !== 'electing');
   };
-  const isSteady = () => Date.now() - changedAt >= steady && isDecided();
+  const isStable = () => Date.now() - changedAt >= steady && isDecided();
   // Warnings are debounced, so a check that has just begun to fail only changes the headline some seconds later.
-  const isSteadyAfterChecks = async () => {
+  const isStableAfterWarningChecks = async () => {
     const view = await labs.inspect(lab, { timeout: planInspectTimeoutMs, warnings: true });
-    // While a check is still undecided, its view is not used.
+    // The view is ignored while a warning is still being debounced.
     if (view.unsettled !== true) onView(view);
-    return isSteady();
+    return isStable();
   };
   try {
-    await changes.waitAtMost({ signal }, stableHeadlineTimeoutMs + steady, () => isSteady() && isSteadyAfterChecks());
+    await waiter.waitAtMost(
+      { signal },
+      stableHeadlineTimeoutMs + steady,
+      () => isStable() && isStableAfterWarningChecks(),
+    );
     return latestView;
   } finally {
     unsubscribe();

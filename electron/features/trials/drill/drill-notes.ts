@@ -4,17 +4,17 @@ import { findLongestWriteGap, wasInterrupted } from '../checks/pauses.ts';
 import type { WriteHistory } from '../write-history.ts';
 
 /**
- * Returns the events (laps) of a drill's timeline. If writes were interrupted, it adds the last good write before the
- * gap and the first one after it.
+ * Returns the events of a drill's timeline. If writes were interrupted, it adds the last good write before the gap and
+ * the first one after it.
  */
 export function addWriteEvents(
-  observed: readonly DrillEvent[],
+  observedEvents: readonly DrillEvent[],
   history: WriteHistory,
   faultAt: Millis,
 ): DrillView['laps'] {
-  const hasNewLeader = findDrillEvent({ laps: observed }, 'leader') !== undefined;
+  const hasNewLeader = findDrillEvent({ laps: observedEvents }, 'leader') !== undefined;
   // If no write failed and the leader stayed, nothing was unstable, so the event `settled` is left out.
-  if (!wasInterrupted(history, faultAt)) return observed.filter(({ id }) => hasNewLeader || id !== 'settled');
+  if (!wasInterrupted(history, faultAt)) return observedEvents.filter(({ id }) => hasNewLeader || id !== 'settled');
   const { lastAckBefore, firstAckAfter } = findLongestWriteGap(history, faultAt);
   const writeEvents = [
     ...(lastAckBefore === null ? [] : [{ id: 'last-write', title: 'Last good write', ms: lastAckBefore - faultAt }]),
@@ -22,17 +22,23 @@ export function addWriteEvents(
   ];
   // Without a new leader, the roles may look stable only because the cluster has not noticed the fault yet. Drop such a
   // premature `settled` event.
-  const isEarly = ({ id, ms }: DrillEvent) =>
+  const isPrematurelySettled = ({ id, ms }: DrillEvent) =>
     id === 'settled' && !hasNewLeader && (firstAckAfter === null || ms < firstAckAfter - faultAt);
-  return [...observed.filter((lap) => !isEarly(lap)), ...writeEvents].toSorted((a, b) => a.ms - b.ms);
+  return [...observedEvents.filter((event) => !isPrematurelySettled(event)), ...writeEvents].toSorted(
+    (a, b) => a.ms - b.ms,
+  );
 }
 
 /**
  * Formats the note that the measuring step shows while it runs.
  * @param instabilityReason why the roles are not stable, or null
  */
-export function formatDrillProgress(sinceFaultMs: number, working: boolean, instabilityReason: string | null): string {
-  const state = working ? 'writes work' : 'writes fail';
+export function formatDrillProgress(
+  sinceFaultMs: number,
+  areWritesWorking: boolean,
+  instabilityReason: string | null,
+): string {
+  const state = areWritesWorking ? 'writes work' : 'writes fail';
   return `${(sinceFaultMs / 1000).toFixed(1)} s: ${state}${instabilityReason === null ? '' : `. ${instabilityReason}`}`;
 }
 
@@ -44,9 +50,9 @@ export function formatDrillOutcome(
   timeoutSeconds: number,
   instabilityReason: string | null,
 ): string {
-  const { length } = findLongestWriteGap(history, faultAt);
-  const gap = length === null ? '' : `${(length / 1000).toFixed(2)} s without an acknowledged write`;
-  if (outcome === 'uninterrupted') return `No write failed; longest time between two writes: ${(length ?? 0) / 1000} s`;
-  if (outcome === 'recovered') return gap;
+  const { length: gapMs } = findLongestWriteGap(history, faultAt);
+  const gapText = gapMs === null ? '' : `${(gapMs / 1000).toFixed(2)} s without an acknowledged write`;
+  if (outcome === 'uninterrupted') return `No write failed; longest time between two writes: ${(gapMs ?? 0) / 1000} s`;
+  if (outcome === 'recovered') return gapText;
   return `Not stable within ${timeoutSeconds} s: ${instabilityReason ?? 'writes fail'}`;
 }

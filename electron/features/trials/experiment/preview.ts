@@ -16,7 +16,7 @@ import type { Recipe } from '../../../core/recipes/recipe.ts';
 import type { RunsDeps } from '../../../core/runs/deps.ts';
 import { readTrialLab, listServingNodes, listUsableNodes, type TrialLab } from '../trial-lab.ts';
 
-/** An experiment resolved for one lab: its concrete steps, and all validation errors (`errors`). */
+/** An experiment resolved for one lab: its concrete steps, and all its validation errors. */
 export interface ResolvedExperiment extends NamedExperiment {
   readonly steps: readonly ScheduleStep[];
   readonly errors: readonly ValidationError[];
@@ -33,34 +33,30 @@ export function resolveExperiment(
   force: boolean,
 ): ResolvedExperiment {
   const { engine } = deps;
-  const unsupported: StepValidationContext['unsupportedReasons'] = {
+  const unsupportedReasons: StepValidationContext['unsupportedReasons'] = {
     pause: findUnsupportedFeature(engine, ['pause'])?.message ?? null,
   };
   const nodes = listUsableNodes({ nodes: lab.view.nodes.filter(({ auxiliary }) => auxiliary === undefined) });
   const { schedule } = namedExperiment.experiment;
-  const faultTargets = { nodes, canPause: unsupported.pause === null };
+  const faultTargets = { nodes, canPause: unsupportedReasons.pause === null };
   const steps =
     'steps' in schedule ? schedule.steps : generateRandomSteps(schedule.seed, schedule.faults, faultTargets);
   return {
     ...namedExperiment,
     steps,
-    errors: [
-      ...namedExperiment.errors,
-      ...checkStepsAgainstLab(steps, { ...lab, unsupportedReasons: unsupported, force }),
-    ],
+    errors: [...namedExperiment.errors, ...checkStepsAgainstLab(steps, { ...lab, unsupportedReasons, force })],
   };
 }
 
-/**
- * Whether the steps can overwrite one node's data with another's. An action can do so if it has a `force` parameter, or
- * declares what it `loses`. A `failover` step can do so if the recipe fails over manually (`canary.byHand`).
- */
+/** Whether the steps can overwrite one node's data with another's. */
 export function canEraseData({ canary, info }: Recipe, steps: readonly ScheduleStep[]): boolean {
   const canActionErase = (id: string) =>
-    info.actions.some((one) => one.id === id && (hasForceParameter(one) || one.loses !== undefined));
-  return steps.some((step) =>
-    step.kind === 'action' ? canActionErase(step.action) : step.kind === 'failover' && canary?.byHand !== undefined,
-  );
+    info.actions.some((action) => action.id === id && (hasForceParameter(action) || action.loses !== undefined));
+  const failsOverManually = canary?.byHand !== undefined;
+  return steps.some((step) => {
+    if (step.kind === 'action') return canActionErase(step.action);
+    return step.kind === 'failover' && failsOverManually;
+  });
 }
 
 /**
@@ -70,18 +66,20 @@ export function canEraseData({ canary, info }: Recipe, steps: readonly ScheduleS
  */
 export async function previewExperiment(
   deps: RunsDeps,
-  name: string,
+  labName: string,
   source: ExperimentSource,
 ): Promise<ExperimentPreview> {
   const namedExperiment = await readExperimentSource(source);
-  const lab = await readTrialLab(deps, name);
+  const lab = await readTrialLab(deps, labName);
   const force = true;
   const { steps, errors } = resolveExperiment(deps, lab, namedExperiment, force);
+  const describeStep = (step: ScheduleStep) => {
+    const aliasSuffix = step.as === undefined ? '' : ` (${step.as})`;
+    return `${describeScheduleStep(step, lab.recipe.info.actions)}${aliasSuffix}`;
+  };
   return {
     ...toExperimentCard(namedExperiment),
-    steps: steps.map(
-      (step) => `${describeScheduleStep(step, lab.recipe.info.actions)}${step.as === undefined ? '' : ` (${step.as})`}`,
-    ),
+    steps: steps.map(describeStep),
     waits: sumWaitsMs(steps),
     firstFault:
       errors.length > 0
@@ -93,8 +91,8 @@ export async function previewExperiment(
 }
 
 /** Lists the built-in experiments that can run in a lab. */
-export async function listRunnableExperiments(deps: RunsDeps, name: string): Promise<readonly ExperimentCard[]> {
-  const lab = await readTrialLab(deps, name);
+export async function listRunnableExperiments(deps: RunsDeps, labName: string): Promise<readonly ExperimentCard[]> {
+  const lab = await readTrialLab(deps, labName);
   return (await readBuiltInExperiments())
     .filter((namedExperiment) => resolveExperiment(deps, lab, namedExperiment, /* force */ false).errors.length === 0)
     .map(toExperimentCard);

@@ -10,7 +10,7 @@ export type CheckCondition =
 export interface ViewCondition {
   readonly kind: 'view';
   readonly path: readonly PathSegment[];
-  /** The comparison, or null if the field only has to exist (with `not`: must not exist). */
+  /** Null if the condition only tests whether the field exists. */
   readonly compare: { readonly operator: ComparisonOperator; readonly value: string } | null;
   readonly not: boolean;
 }
@@ -45,12 +45,13 @@ export function parseCheckCondition(text: string): CheckCondition | string {
   if (path.length === 0) return 'A condition begins with a field of `quorate inspect --json`, e.g. `members.node-2`.';
   const afterPath = expression.slice(end).trim();
   if (afterPath.startsWith('[')) return 'A filter is written as `[key=value]`, and knows no other operator.';
-  if (/^node-\d+$/.test(path[0]?.name ?? '') && path.length === 1)
-    return `A condition cannot begin with the name of a node alone. ${syntaxHint}`;
+  const isBareNodeName = /^node-\d+$/.test(path[0]?.name ?? '') && path.length === 1;
+  if (isBareNodeName) return `A condition cannot begin with the name of a node alone. ${syntaxHint}`;
   if (afterPath === '') return { kind: 'view', path, compare: null, not: notPrefix !== null };
   // Also read operators that do not exist, such as `~` or `≠`, so that the error can name them.
   const operatorText = /^[!=<>~≠≤≥]+/.exec(afterPath)?.[0] ?? '';
-  const operator = comparisonOperators.find((one) => one === (operatorText === '==' ? '=' : operatorText));
+  const normalisedOperator = operatorText === '==' ? '=' : operatorText;
+  const operator = comparisonOperators.find((one) => one === normalisedOperator);
   // The pattern needs the space before `and` or `or`, which was trimmed.
   if (multipleConditionsPattern.test(` ${afterPath}`) && operatorText === '') return oneConditionMessage;
   const beginsWithKnownField = Object.hasOwn(conditionFields, path[0]?.name ?? '');
@@ -88,7 +89,10 @@ const oneConditionMessage =
   'A check has one condition, without `and` or `or`. Write a check for each, or use `*` for all items.';
 
 /** Removes the double or single quotes around a value, if it has any. */
-const unquote = (value: string) => /^"([^"]*)"$|^'([^']*)'$/.exec(value)?.slice(1).join('') ?? value;
+function unquote(value: string): string {
+  const [, doubleQuoted, singleQuoted] = /^"([^"]*)"$|^'([^']*)'$/.exec(value) ?? [];
+  return doubleQuoted ?? singleQuoted ?? value;
+}
 
 /**
  * Matches one path segment, e.g. `members[status=ONLINE].`. Its groups are a quoted name, an unquoted name or `*`, the
@@ -103,16 +107,16 @@ const filterPattern = /\[([\w-]+)\s*==?\s*([^\]]*?)\s*\]/g;
 function parsePath(text: string): { readonly path: readonly PathSegment[]; readonly end: number } {
   const path: PathSegment[] = [];
   segmentPattern.lastIndex = 0;
-  let end = 0;
+  let endOffset = 0;
   for (let match = segmentPattern.exec(text); match !== null; match = segmentPattern.exec(text)) {
-    const [, quoted, unquoted, filters = '', dot = ''] = match;
-    const where = [...filters.matchAll(filterPattern)].map(([, key = '', value = '']) => ({
+    const [, quoted, unquoted, filtersText = '', dot = ''] = match;
+    const where = [...filtersText.matchAll(filterPattern)].map(([, key = '', value = '']) => ({
       key,
       value: unquote(value),
     }));
     path.push({ name: quoted ?? unquoted ?? '', where });
-    end = segmentPattern.lastIndex - dot.length;
+    endOffset = segmentPattern.lastIndex - dot.length;
     if (dot === '') break;
   }
-  return { path, end };
+  return { path, end: endOffset };
 }

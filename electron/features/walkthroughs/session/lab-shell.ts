@@ -37,13 +37,12 @@ export interface LabShellRunOptions {
 }
 
 /**
- * Runs the commands of a walkthrough in its lab. A command either runs in a shell on a node, or is a command of Quorate
- * itself (an action), which goes to the backend.
- * A command with the option `save=NAME` stores its output, which later commands use as `$NAME`. Saved outputs that look
- * like secrets are masked in the results of commands on nodes.
+ * Runs the commands of a walkthrough in its lab. A command either runs in a shell on a node, or is a `quorate` command,
+ * which goes to the backend. A command with the option `save=NAME` stores its output, which later commands use as
+ * `$NAME`. Saved outputs that look like secrets are masked in the results of commands on nodes.
  */
 export class LabShell {
-  readonly #savedOutputs = new Map<string, string>();
+  readonly #savedValues = new Map<string, string>();
   readonly #secrets = new SecretMasker();
   /**
    * A cache of the engine's IDs by node name. An ID can become stale, because restoring a snapshot replaces the nodes.
@@ -63,14 +62,14 @@ export class LabShell {
 
   readonly #reportRole = (sentence: string) => this.deps.onRole?.(sentence);
 
-  #save(name: string, output: string): void {
+  #saveOutput(name: string, output: string): void {
     const value = output.trim();
-    this.#savedOutputs.set(name, value);
+    this.#savedValues.set(name, value);
     if (isSecret(name, value)) this.#secrets.add(value);
   }
 
   has(name: string): boolean {
-    return this.#savedOutputs.has(name);
+    return this.#savedValues.has(name);
   }
 
   /** Returns the text of a command with the saved values filled in, as Quorate types it. */
@@ -81,13 +80,13 @@ export class LabShell {
   /** Returns the text of a command with the saved values left as variables, as the learner can type it. */
   formatForDisplay({ text }: Pick<CommandBlock, 'text'>): string {
     return makeVariablesExpandable(substituteVariables(text, new Map([['lab', this.lab]])), [
-      ...this.#savedOutputs.keys(),
+      ...this.#savedValues.keys(),
     ]);
   }
 
   /** The variables that commands can use. */
   get variables(): ReadonlyMap<string, string> {
-    return new Map([...this.#savedOutputs, ['lab', this.lab]]);
+    return new Map([...this.#savedValues, ['lab', this.lab]]);
   }
 
   mask(text: string): string {
@@ -96,19 +95,19 @@ export class LabShell {
 
   /** A copy of all saved outputs. It can contain secrets. */
   get saved(): ReadonlyMap<string, string> {
-    return new Map(this.#savedOutputs);
+    return new Map(this.#savedValues);
   }
 
   /** Replaces the saved outputs by earlier ones, after the lab was restored to that time. */
   replaceSaved(saved: ReadonlyMap<string, string>): void {
-    this.#savedOutputs.clear();
-    for (const [name, value] of saved) this.#save(name, value);
+    this.#savedValues.clear();
+    for (const [name, value] of saved) this.#saveOutput(name, value);
     this.onSaved();
   }
 
   /**
-   * Runs a command. A command for a node is typed into `terminal` if one is given, and otherwise runs in its own shell
-   * there. A command without a node is a Quorate action. A failure of the command is returned as a result.
+   * Runs a command. A command for a node is typed into `terminal` if one is given, and otherwise runs in a new shell on
+   * the node. A command without a node is a `quorate` command. A failure of the command is returned as a result.
    * @throws LabError 'cancelled', 'engine/*', 'node/not-running'
    */
   async run(
@@ -117,7 +116,7 @@ export class LabShell {
     { terminal = null, onRun }: LabShellRunOptions = {},
   ): Promise<WalkthroughCommandResult> {
     const line = this.fill(command);
-    if (command.node === null) return this.#runAction(command, line, signal, onRun);
+    if (command.node === null) return this.#runQuorateCommand(command, line, signal, onRun);
     const options = { timeout: commandTimeoutMs, signal };
     const asTimedOut = (result: WalkthroughCommandResult) => ({
       ...result,
@@ -128,25 +127,25 @@ export class LabShell {
       return end.timedOut ? asTimedOut(this.recordEnd(command, end)) : this.recordEnd(command, end);
     }
     const argv = ['bash', '-c', strictShellScript, 'bash', this.#withAssignments(line)];
-    const { exitCode, stdout, stderr, timedOut } = await this.#exec(command.node, argv, options);
+    const { exitCode, stdout, stderr, timedOut } = await this.#execOnNode(command.node, argv, options);
     const result = this.recordEnd(command, { exitCode, output: stdout }, `${stdout}${stderr}`);
     return timedOut ? asTimedOut(result) : result;
   }
 
   /**
-   * Builds the result of a command that has exited on a node, and saves its output if it succeeded and has `save`. In
-   * the result, `why` explains a failure, and is `''` after a success.
+   * Builds the result of a command that has exited on a node, and saves its output if it succeeded and has `save`.
    * @param printedOutput the output to show, which can include stderr, unlike the saved output
    */
   recordEnd(command: CommandBlock, end: CommandEnd, printedOutput = end.output ?? ''): WalkthroughCommandResult {
     const line = this.fill(command);
     const why = explainWalkthroughCommandFailure(command, end);
-    if (why === '' && command.save !== null && end.output !== null) {
-      this.#save(command.save, end.output);
+    const succeeded = why === '';
+    if (succeeded && command.save !== null && end.output !== null) {
+      this.#saveOutput(command.save, end.output);
       this.onSaved();
     }
     const { exitCode } = end;
-    return { line: this.mask(line), succeeded: why === '', exitCode, output: this.mask(printedOutput.trim()), why };
+    return { line: this.mask(line), succeeded, exitCode, output: this.mask(printedOutput.trim()), why };
   }
 
   /**
@@ -154,46 +153,47 @@ export class LabShell {
    * @param nodeOrRole a node, or a role, which is resolved on each call
    */
   async exec(nodeOrRole: string, line: string, options: ExecOptions): Promise<ExecResult> {
-    const [name = nodeOrRole] = await resolveNodesViaBackend(
+    const [nodeName = nodeOrRole] = await resolveNodesViaBackend(
       this.deps.client,
       { lab: this.lab, words: [nodeOrRole] },
       this.#reportRole,
       options.signal,
     );
-    return this.#exec(name, ['bash', '-ec', this.#withAssignments(line)], options);
+    return this.#execOnNode(nodeName, ['bash', '-ec', this.#withAssignments(line)], options);
   }
 
   /** Prefixes a command line with a shell assignment for each saved output that the line still uses as a variable. */
   #withAssignments(line: string): string {
     const usedVariables = listShellVariables(line);
-    return `${formatShellAssignments(new Map([...this.#savedOutputs].filter(([name]) => usedVariables.has(name))))}${line}`;
+    const usedOutputs = new Map([...this.#savedValues].filter(([name]) => usedVariables.has(name)));
+    return `${formatShellAssignments(usedOutputs)}${line}`;
   }
 
   /** Runs a program on a node by its cached engine ID. If there is none, or the ID is stale, the node is looked up. */
-  async #exec(name: string, command: readonly string[], options: ExecOptions): Promise<ExecResult> {
-    const cachedId = this.#engineIdByNode.get(name);
+  async #execOnNode(nodeName: string, argv: readonly string[], options: ExecOptions): Promise<ExecResult> {
+    const cachedId = this.#engineIdByNode.get(nodeName);
     if (cachedId !== undefined) {
       try {
-        return await this.deps.engine.exec(cachedId, command, options);
+        return await this.deps.engine.exec(cachedId, argv, options);
       } catch (thrown) {
         // Retry with a fresh ID only if the node is gone or stopped, because then nothing has run. After other errors,
         // the command may have run.
         const didNotStart = ['engine/not-found', 'node/not-running'].includes(toWireError(thrown).code);
         if (!didNotStart) throw thrown;
-        this.#engineIdByNode.delete(name);
+        this.#engineIdByNode.delete(nodeName);
       }
     }
-    const { id } = await this.#findNode(name);
-    const result = await this.deps.engine.exec(id, command, options);
-    this.#engineIdByNode.set(name, id);
+    const { id } = await this.#findNode(nodeName);
+    const result = await this.deps.engine.exec(id, argv, options);
+    this.#engineIdByNode.set(nodeName, id);
     return result;
   }
 
   /**
-   * Performs a command of Quorate itself, after resolving roles such as `leader` to nodes. A failure becomes a result,
-   * except that a cancellation and errors of the engine are thrown.
+   * Runs a `quorate` command, after resolving roles such as `leader` to nodes. A failure becomes a result, except that
+   * a cancellation and errors of the engine are thrown.
    */
-  async #runAction(
+  async #runQuorateCommand(
     command: CommandBlock,
     line: string,
     signal: AbortSignal,
@@ -218,12 +218,12 @@ export class LabShell {
     }
   }
 
-  async #findNode(name: string): Promise<FoundNode> {
-    const { nodes, missing } = await this.deps.engine.list(this.lab);
-    const container = nodes.find(({ node }) => node === name);
+  async #findNode(nodeName: string): Promise<FoundNode> {
+    const { nodes, missing: listingErrors } = await this.deps.engine.list(this.lab);
+    const container = nodes.find(({ node }) => node === nodeName);
     if (container !== undefined) return container;
-    // `missing` has messages about engines that could not be listed. The node may be on one of those.
-    if (missing.length > 0) throw new LabError('engine/unreachable', missing.join('\n'));
-    throw unknownNode(this.lab, name, nodes);
+    // The node may be on an engine that could not be listed.
+    if (listingErrors.length > 0) throw new LabError('engine/unreachable', listingErrors.join('\n'));
+    throw unknownNode(this.lab, nodeName, nodes);
   }
 }

@@ -21,7 +21,7 @@ interface Finding {
 }
 
 /**
- * Explains a passage, i.e. the flows that a packet matched in one switch or router, in terms of the user's Northbound
+ * Explains a traversal, i.e. the flows that a packet matched in one switch or router, in terms of the user's Northbound
  * rows. A row is identified by the contents of its flow. The flow's `stage-hint` cannot be used for that: OVN merges
  * identical flows of several switches, and the hint then names only one of their ACLs.
  * @param ingress the port by which the packet entered
@@ -31,19 +31,20 @@ interface Finding {
 export function explainPassage(
   network: LogicalNetwork,
   ingress: OwnedPort,
-  passage: DatapathTraversal,
+  traversal: DatapathTraversal,
   outPort: string | null,
   getPortTitle: (port: string) => string,
 ): PassageExplanation {
-  const findings = passage.flows.flatMap((flow) => {
+  const findings = traversal.flows.flatMap((flow) => {
     const ruleFinding =
       ingress.kind === 'router'
         ? explainRouterFlow(ingress.owner, flow, getPortTitle)
         : explainAclFlow(network, ingress.owner.acls, flow);
-    return ruleFinding ?? explainBalancerFlow(network, ingress.owner.loadBalancers, flow) ?? [];
+    const finding = ruleFinding ?? explainBalancerFlow(network, ingress.owner.loadBalancers, flow);
+    return finding === null ? [] : [finding];
   });
   const matchedRowIds = [...new Set(findings.flatMap(({ id }) => id ?? []))];
-  const lastFlow = passage.flows.at(-1);
+  const lastFlow = traversal.flows.at(-1);
   if (outPort === null) {
     const droppingFinding = findings.findLast(({ drops }) => drops === true);
     return {
@@ -54,7 +55,7 @@ export function explainPassage(
   }
   const passingFindings = findings.filter(({ drops }) => drops !== true);
   if (passingFindings.length === 0) {
-    const macLookupFlow = passage.flows.findLast(({ stage }) => /l2_lkup|l2_unknown/.test(stage));
+    const macLookupFlow = traversal.flows.findLast(({ stage }) => /l2_lkup|l2_unknown/.test(stage));
     return {
       text: `Forwards to ${getPortTitle(outPort)}`,
       stage: macLookupFlow?.stage ?? null,
@@ -68,15 +69,15 @@ export function explainPassage(
   };
 }
 
-/** Whether the passage ends with a router replying to a ping. */
+/** Whether the traversal ends with a router replying to a ping. */
 export const isPingReply = ({ flows }: DatapathTraversal): boolean =>
   /^icmp(4\.type = 0|6\.type = 129);$/m.test(flows.at(-1)?.actions ?? '');
 
-/** Whether the passage ends because a router first has to resolve the MAC address of the next hop. */
+/** Whether the traversal ends because a router first has to resolve the MAC address of the next hop. */
 export const needsMacResolution = ({ flows }: DatapathTraversal): boolean =>
   flows.at(-1)?.stage === 'lr_in_arp_request';
 
-/** Whether the passage ends because the packet's TTL has expired. */
+/** Whether the traversal ends because the packet's TTL has expired. */
 export const isTtlExpired = ({ flows }: DatapathTraversal): boolean =>
   flows.at(-1)?.match.includes('ip.ttl == {0, 1}') === true;
 
@@ -100,11 +101,11 @@ function explainAclFlow(
   { stage, priority, match }: MatchedFlow,
 ): Finding | null {
   // The stage is e.g. `ls_in_acl_eval`, `ls_in_acl_after_lb_eval` or `ls_out_acl`.
-  const [, side, afterLb] = /^ls_(in|out)_acl(_after_lb)?(?:_eval)?$/.exec(stage) ?? [];
-  if (side === undefined) return null;
+  const [, direction, afterLb] = /^ls_(in|out)_acl(_after_lb)?(?:_eval)?$/.exec(stage) ?? [];
+  if (direction === undefined) return null;
   // As `getAclStage` numbers them: 0 on ingress, 1 on ingress after load balancing, 2 on egress.
   const ingressStage = afterLb === undefined ? 0 : 1;
-  const aclStage = side === 'out' ? 2 : ingressStage;
+  const aclStage = direction === 'out' ? 2 : ingressStage;
   const matchesFlow = (acl: Acl) =>
     getAclStage(acl) === aclStage &&
     acl.priority + 1000 === priority &&
@@ -129,9 +130,9 @@ function explainRouterFlow(
   const [, prefix] = /ip[46]\.(?:dst|src) == ([\da-f.:]+\/\d+)/.exec(match) ?? [];
   if (stage === 'lr_in_ip_routing' && prefix !== undefined) {
     // A route's prefix without a length stands for a single address.
-    const isMatchedPrefix = (one: string) =>
-      (getSubnet(one) ?? `${one}/${one.includes(':') ? 128 : 32}`) === getSubnet(prefix);
-    const route = router.routes.find((one) => isMatchedPrefix(one.prefix));
+    const toSubnet = (routePrefix: string) =>
+      getSubnet(routePrefix) ?? `${routePrefix}/${routePrefix.includes(':') ? 128 : 32}`;
+    const route = router.routes.find((one) => toSubnet(one.prefix) === getSubnet(prefix));
     const [, port] = /^outport = "(.*)";$/m.exec(actions) ?? [];
     const via = route?.kind === 'static' && route.nextHop !== null && port !== undefined ? ` via ${route.nextHop}` : '';
     const text = drops
@@ -150,17 +151,17 @@ function explainRouterFlow(
     return { id: policy.id, stage, text: `Policy ${priority} (${match}) ${effect}`, drops };
   }
   // Third case, a NAT rule. Its action is e.g. `ct_snat(172.16.0.1);` or `ct_dnat_in_czone(10.0.0.5);`.
-  const [, kind, address] = /^ct_([sd]nat)(?:_in_czone)?\(([\da-f.:]+)[,)]/m.exec(actions) ?? [];
-  if (address === undefined) return null;
+  const [, natKind, translatedAddress] = /^ct_([sd]nat)(?:_in_czone)?\(([\da-f.:]+)[,)]/m.exec(actions) ?? [];
+  if (translatedAddress === undefined) return null;
   const rule = router.nat.find(({ externalIp, logicalIp }) =>
-    kind === 'snat'
-      ? isInSubnet(externalIp, address) && match.includes(`.src == ${logicalIp} `)
-      : isInSubnet(logicalIp, address) && match.includes(`.dst == ${externalIp}`),
+    natKind === 'snat'
+      ? isInSubnet(externalIp, translatedAddress) && match.includes(`.src == ${logicalIp} `)
+      : isInSubnet(logicalIp, translatedAddress) && match.includes(`.dst == ${externalIp}`),
   );
   return {
     id: rule?.id ?? null,
     stage,
-    text: `NAT changes the ${kind === 'snat' ? 'source' : 'destination'} to ${address}`,
+    text: `NAT changes the ${natKind === 'snat' ? 'source' : 'destination'} to ${translatedAddress}`,
   };
 }
 
@@ -193,7 +194,7 @@ function explainBalancerFlow(
 }
 
 /** The reason for a drop, by the pipeline stage of the last flow (ovn-northd(8)). */
-const dropTexts: readonly (readonly [RegExp, string])[] = [
+const dropReasonsByStage: readonly (readonly [RegExp, string])[] = [
   [/^lr_in_ip_routing/, 'No route to the destination'],
   [/^lr_in_arp_request$/, 'The router does not know the MAC address of the next hop yet, and asks for it'],
   [/^lr_in_(ip_input|unsnat)$/, 'The router itself does not accept this packet'],
@@ -204,4 +205,4 @@ const dropTexts: readonly (readonly [RegExp, string])[] = [
 ];
 
 const describeDrop = (flow: MatchedFlow | undefined) =>
-  dropTexts.find(([stage]) => stage.test(flow?.stage ?? ''))?.[1] ?? 'The packet goes no further';
+  dropReasonsByStage.find(([stage]) => stage.test(flow?.stage ?? ''))?.[1] ?? 'The packet goes no further';

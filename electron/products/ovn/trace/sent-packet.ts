@@ -5,10 +5,10 @@ import type { PacketHeaders } from './probe.ts';
 import type { PacketArrival } from './send-packet.ts';
 
 /** Builds the result for a real packet that was not sent, with the reason. */
-export const describeUnsentPacket = (why: string): SentPacket => ({
+export const describeUnsentPacket = (reason: string): SentPacket => ({
   arrived: null,
   agrees: null,
-  text: `Nothing was sent: ${why}.`,
+  text: `Nothing was sent: ${reason}.`,
 });
 
 /**
@@ -32,34 +32,35 @@ export function describeSentPacket(
   const isDeliveredInTrace = hops.every(({ state }) => state === 'passed');
   const agrees = arrived === isDeliveredInTrace;
   const isUndecided = hops.some(({ state }) => state === 'unknown');
-  // A ping to a router is captured as the reply at the sender's own port. `pingSenderId` is that port's id. It is
-  // undefined for other protocols, and if the trace delivers the ping to a port: such a packet can only reach its
-  // sender through NAT or a load balancer.
-  const pingSenderId =
-    protocol === 'icmp' && !(isDeliveredInTrace && lastHop?.kind === 'port') ? firstHop?.id : undefined;
+  // A ping to a router counts as arrived when the reply is captured at the sender's own port. A packet that the trace
+  // delivers to a port can also reach its sender, through NAT or a load balancer, but is no reply.
+  const isDeliveredToPort = isDeliveredInTrace && lastHop?.kind === 'port';
+  const expectsPingReply = protocol === 'icmp' && !isDeliveredToPort;
+  const replyPortId = expectsPingReply ? firstHop?.id : undefined;
   const arrivalPortName = arrival !== 'lost' && 'port' in arrival.at.spot ? arrival.at.spot.port : null;
   const arrivalPort = network.switches.flatMap(({ ports }) => ports).find(({ name }) => name === arrivalPortName);
   const outcome =
     arrival === 'lost'
       ? 'A real packet did not arrive'
-      : `A real packet ${describeArrival(arrival, arrivalPort, pingSenderId)}`;
+      : `A real packet ${describeArrival(arrival, arrivalPort, replyPortId)}`;
   if (isUndecided) return { arrived, agrees: null, text: `${outcome}.` };
   const matchedRowIds = new Set(hops.flatMap((hop) => hop.matched));
   // The backends of those load balancers on the path that have a choice of several.
-  const backendAddresses = network.loadBalancers
+  const possibleBackendAddresses = network.loadBalancers
     .flatMap(({ id, vips }) => (matchedRowIds.has(id) ? vips : []))
     .flatMap(({ backends }) => (backends.length > 1 ? backends.map((one) => parseEndpoint(one).address) : []));
-  const expectedPortId = lastHop?.kind === 'port' ? lastHop.id : pingSenderId;
+  const expectedPortId = lastHop?.kind === 'port' ? lastHop.id : replyPortId;
   // The packet has arrived at another port than predicted. That only agrees with the trace if the port is a backend.
   if (isDeliveredInTrace && arrivalPort !== undefined && arrivalPort.id !== expectedPortId) {
     const { ips } = arrivalPort;
-    return backendAddresses.some((one) => ips.some((ip) => isInSubnet(one, ip)))
+    const isBackend = possibleBackendAddresses.some((address) => ips.some((ip) => isInSubnet(address, ip)));
+    return isBackend
       ? { arrived, agrees: true, text: `${outcome}, another backend of the load balancer.` }
       : { arrived, agrees: false, text: `${outcome}, although the trace delivers it to ${lastHop?.name}.` };
   }
   if (agrees) return { arrived, agrees, text: `${outcome}, as the trace says.` };
   const hint =
-    backendAddresses.length > 0
+    possibleBackendAddresses.length > 0
       ? 'The load balancer may have picked another backend.'
       : 'The trace follows the Southbound. Check that ovn-controller runs on each node on the way, and that the interfaces are up and have the MAC addresses of their ports.';
   const replyHint = !arrived && lastHop?.kind === 'router' ? "An ACL may have dropped the router's answer. " : '';
@@ -71,10 +72,10 @@ export function describeSentPacket(
 function describeArrival(
   { at: { node, spot } }: Extract<PacketArrival, object>,
   port: SwitchPort | undefined,
-  pingSenderId: string | undefined,
+  replyPortId: string | undefined,
 ): string {
   if ('address' in spot) return `arrived at ${spot.address} on ${node.node}`;
-  return port !== undefined && port.id === pingSenderId
+  return port !== undefined && port.id === replyPortId
     ? 'was answered'
     : `arrived at ${port === undefined ? spot.port : getRowTitle(port)} on ${node.node}`;
 }

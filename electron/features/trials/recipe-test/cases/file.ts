@@ -11,7 +11,7 @@ export type ScriptLineMapper = (script: RecipeScript, line: number) => number;
 /** The timeout for `bash -n`. */
 const parseTimeoutMs = 10_000;
 
-/** The shape of a lab with one node on which `prepare` has run, but not `bootstrap`. */
+/** The size and settings of a lab with one node on which `prepare` has run, but not `bootstrap`. */
 export const unformedShape = { nodes: 1, settings: { form: false } } as const;
 
 /**
@@ -31,7 +31,7 @@ export const fileCases = (mapScriptLine: ScriptLineMapper): readonly FolderCase[
       for (const script of scripts) syntaxErrors.push(...(await findSyntaxErrors(lab, script, mapScriptLine)));
       for (const syntaxError of syntaxErrors) context.report(syntaxError);
       if (syntaxErrors.length > 0) return;
-      context.report(buildCheck(`bash -n, ${scripts.length} scripts`, 'no syntax error', null));
+      context.report(buildCheck(`bash -n, ${scripts.length} scripts`, 'no syntax error', /* failure */ null));
       if (deployError !== null) throw deployError;
     },
   },
@@ -39,7 +39,7 @@ export const fileCases = (mapScriptLine: ScriptLineMapper): readonly FolderCase[
 
 /**
  * Deploys a one-node lab, and returns the error if a command fails. A syntax error in `prepare` fails the deploy, but
- * leaves a node in which bash can locate it.
+ * the node remains, so the scripts can still be checked in it.
  */
 async function tryDeployUnformed({ labFixture }: FolderCaseContext): Promise<LabError | null> {
   try {
@@ -51,24 +51,27 @@ async function tryDeployUnformed({ labFixture }: FolderCaseContext): Promise<Lab
   }
 }
 
-/**
- * The claim of each syntax check, by which {@link hasScriptSyntaxErrors} recognises one. Only failed checks have it.
- */
-const validSyntax = 'valid bash';
+/** What a failed syntax check says was expected. {@link hasScriptSyntaxErrors} recognises such a check by this text. */
+const validSyntaxClaim = 'valid bash';
 
 /** Whether a test failed because bash cannot parse a script. */
 export const hasScriptSyntaxErrors = ({ cases }: TestReport): boolean =>
-  cases.some(({ checks }) => checks.some(({ claimed }) => claimed === validSyntax));
+  cases.some(({ checks }) => checks.some(({ claimed }) => claimed === validSyntaxClaim));
 
 /**
  * Parses a script with `bash -n` in the lab's node. Returns a failed check for its first syntax error, or no checks.
  */
 async function findSyntaxErrors(lab: TestedLab, script: RecipeScript, mapScriptLine: ScriptLineMapper) {
-  const call = { text: 'bash -n -c "$script"', user: null, kind: 'node', values: { script: script.text } } as const;
-  const { exitCode, stderr } = await lab.run(lab.view.nodes[0]?.name ?? '', call, parseTimeoutMs);
+  const scriptCall = {
+    text: 'bash -n -c "$script"',
+    user: null,
+    kind: 'node',
+    values: { script: script.text },
+  } as const;
+  const { exitCode, stderr } = await lab.run(lab.view.nodes[0]?.name ?? '', scriptCall, parseTimeoutMs);
   if (exitCode === 0) return [];
   // E.g. "bash: -c: line 3: syntax error near unexpected token `fi'" (bash 5.2).
   const [, line = '1', message = `exit code ${exitCode}`] = /line (\d+): (?!warning)(.*)/.exec(stderr) ?? [];
-  const where = `recipe.yaml:${mapScriptLine(script, Number(line))}`;
-  return [buildCheck(script.title, validSyntax, `${where}: ${getLastOutputLines(message).join(' ')}`)];
+  const location = `recipe.yaml:${mapScriptLine(script, Number(line))}`;
+  return [buildCheck(script.title, validSyntaxClaim, `${location}: ${getLastOutputLines(message).join(' ')}`)];
 }

@@ -6,15 +6,14 @@ import { queryMicroovnDaemon } from './control-socket.ts';
 const timingMs = { timeout: 3000, interval: 1000 };
 
 interface UnjoinedOptions extends SourceOptions {
-  /** The path of the daemon's control socket. */
   readonly path: string;
-  /** Whether a database or the switch of the node responds. If so, the daemon is not queried. */
+  /** Whether a database server or Open vSwitch responds on the node. If so, the daemon is not queried. */
   readonly hasServers: () => boolean;
 }
 
 /**
- * Polls the MicroOVN daemon of a node that is not in a cluster yet. The source counts as responding while the daemon
- * waits for a bootstrap or a join. Until then nothing else runs on the node, so it would otherwise look unresponsive.
+ * Polls the MicroOVN daemon of a node that is not in a cluster yet. Nothing else runs on such a node, so without this
+ * source it would look unresponsive. The source counts as responding while the daemon waits for a bootstrap or a join.
  */
 export class UnjoinedSource extends PolledSource {
   constructor(private readonly options: UnjoinedOptions) {
@@ -32,7 +31,8 @@ export class UnjoinedSource extends PolledSource {
     const response = hasServers()
       ? null
       : await queryMicroovnDaemon(sockets, path, '/core/1.0/ready', timingMs.timeout * sockets.timeoutFactor);
-    if (/"database":\s*"uninitialised"/.test(response ?? '')) this.recordResponse();
+    const isWaitingToJoin = /"database":\s*"uninitialised"/.test(response ?? '');
+    if (isWaitingToJoin) this.recordResponse();
     else this.recordNoResponse();
   }
 

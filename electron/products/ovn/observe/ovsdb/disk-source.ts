@@ -7,10 +7,10 @@ const pollIntervalMs = 10_000;
 
 /**
  * Polls whether there is free space for the files of a node's databases. Each file is checked separately, because it
- * can be a link to another file system.
+ * can be a symlink to another file system.
  */
 export class DiskSource extends PolledSource {
-  #fullFiles: readonly string[] = [];
+  #filesOnFullDisk: readonly string[] = [];
 
   constructor(
     private readonly options: SourceOptions,
@@ -20,18 +20,20 @@ export class DiskSource extends PolledSource {
     void this.poll();
   }
 
-  /** Whether the file's file system has no free block, so that the file can only fill up its last one. */
+  /**
+   * Whether the file is on a file system without free blocks. The file can then only grow to the end of its last block.
+   */
   isFull(file: string): boolean {
-    return this.open && this.#fullFiles.includes(file);
+    return this.open && this.#filesOnFullDisk.includes(file);
   }
 
   protected async pollOnce(): Promise<void> {
-    const free = await Promise.all(this.files.map((file) => readFreeBytes(this.options.sockets, file)));
-    this.#fullFiles = this.files.filter((_, index) => free[index] === 0);
+    const freeBytes = await Promise.all(this.files.map((file) => readFreeBytes(this.options.sockets, file)));
+    this.#filesOnFullDisk = this.files.filter((_, index) => freeBytes[index] === 0);
   }
 
   protected afterPoll(): void {
-    if (this.hasResultChanged(this.#fullFiles)) this.options.onChange();
+    if (this.hasResultChanged(this.#filesOnFullDisk)) this.options.onChange();
   }
 
   protected getPollIntervalMs(): number {

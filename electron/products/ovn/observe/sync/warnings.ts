@@ -18,10 +18,7 @@ const debounceMs = { role: 500, connection: 2000, stopped: 2000, silent: 3000 };
 /** How long the first comparison of the rows in a split brain may take. */
 const firstComparisonTimeoutMs = 5000;
 
-/**
- * What the warnings need to know about an active-backup database. In its view, `promotedBy` names the failover manager,
- * and is omitted if the user promotes servers.
- */
+/** An active-backup database, as the warnings need it. */
 export interface SyncSubject {
   view(): DatabaseView;
   /** Returns how the replica on one node differs from that on another, or null while the rows of either are unknown. */
@@ -47,8 +44,8 @@ export function listActiveBackupWarnings(
     const { state } = getQuorum(database);
     if (state === 'split') return splitWarnings(lab, subject, hasPersisted);
     if (state === 'no-leader') return noActiveWarnings(lab, database, hasPersisted);
-    const hungActive =
-      state === 'unknown' && database.outage !== undefined ? database.replicas.find(mayBeActive) : undefined;
+    const isOutageWithUnknownState = state === 'unknown' && database.outage !== undefined;
+    const hungActive = isOutageWithUnknownState ? database.replicas.find(mayBeActive) : undefined;
     if (hungActive !== undefined) return hungActiveWarnings(lab, database, hungActive.node);
     return database.replicas.flatMap((replica) => [
       ...outOfSyncWarnings({ lab, database }, replica, hasPersisted),
@@ -63,21 +60,21 @@ export function listActiveBackupWarnings(
  */
 function splitWarnings(lab: string, subject: SyncSubject, hasPersisted: HasPersisted): readonly Warning[] {
   const database = subject.view();
-  const { id, short, promotedBy } = database;
+  const { id, short: shortName, promotedBy: failoverManager } = database;
   const { leaders } = getQuorum(database);
   const differences = describeSplitDifferences(subject, leaders);
-  // Only the side effect of this call is needed: while a condition is still being debounced, `quorate inspect` waits.
-  // It therefore waits for the comparison, but only until this timeout.
+  // The result is unused. The call starts a debounce, which makes `quorate inspect` wait for the comparison until the
+  // timeout.
   if (differences === null) hasPersisted(`${id} contents`, firstComparisonTimeoutMs);
   if (!hasPersisted(`${id} split`, debounceMs.role)) return [];
   const bothOrAll = leaders.length === 2 ? 'both' : 'all';
   const choices = leaders.map((node) => actionRemedy('mend', node));
-  const commands = choices.map((one) => quoteRemedy(lab, one));
+  const commands = choices.map((remedy) => quoteRemedy(lab, remedy));
   return [
     {
       code: 'database/split',
-      message: `${short} is split: ${formatList(leaders)} are active, and ${bothOrAll} accept writes. ${differences ?? 'Their rows have not been compared yet.'}`,
-      ...(promotedBy === undefined
+      message: `${shortName} is split: ${formatList(leaders)} are active, and ${bothOrAll} accept writes. ${differences ?? 'Their rows have not been compared yet.'}`,
+      ...(failoverManager === undefined
         ? {
             fix: `Choose the node that keeps its rows: ${formatList(commands, 'or')}. Rows that only the others have are saved in a file there.`,
             remedies: choices,
@@ -90,27 +87,27 @@ function splitWarnings(lab: string, subject: SyncSubject, hasPersisted: HasPersi
 
 /**
  * Returns the warning that clients reach no active server: it is cut off, all servers are backups, or all are stopped.
- * In a database without votes, `voting` lists the responding servers. Unless an active server is cut off, these are all
- * backups.
  */
 function noActiveWarnings(lab: string, database: DatabaseView, hasPersisted: HasPersisted): readonly Warning[] {
-  const { leaders, voting: backups } = getQuorum(database);
-  const { id, short, replicas } = database;
+  // These databases have no votes, so `voting` lists the responding servers.
+  const { leaders, voting: respondingNodes } = getQuorum(database);
+  const { id, short: shortName, replicas } = database;
   if (!hasPersisted(`${id} none`, debounceMs.role)) return [];
-  // In this state, an active server can only be one that is cut off.
+  // Clients reach no active server, so any that exists is cut off.
   const [cutActiveNode] = leaders;
   const pausedNode = replicas.find(({ kind }) => kind === 'frozen')?.node;
   const stoppedNodes = replicas.filter(({ kind }) => kind === 'stopped').map(({ node }) => node);
   let message: string;
   if (cutActiveNode !== undefined)
-    message = `${cutActiveNode} has the active copy of ${short}, but is cut off. The other copies are read-only, so writes fail.`;
-  else if (backups.length > 0)
-    message = `${short} has no active copy, so writes fail. The ${plural(backups.length, 'copy', 'copies')} on ${formatList(backups)} can only be read.`;
-  else message = `${short} has no active copy, so writes fail. Its servers on ${formatList(stoppedNodes)} are stopped.`;
+    message = `${cutActiveNode} has the active copy of ${shortName}, but is cut off. The other copies are read-only, so writes fail.`;
+  else if (respondingNodes.length > 0)
+    message = `${shortName} has no active copy, so writes fail. The ${plural(respondingNodes.length, 'copy', 'copies')} on ${formatList(respondingNodes)} can only be read.`;
+  else
+    message = `${shortName} has no active copy, so writes fail. Its servers on ${formatList(stoppedNodes)} are stopped.`;
   let alternativeFix = '';
   if (cutActiveNode !== undefined) alternativeFix = ` · Reconnect ${cutActiveNode}`;
   else if (pausedNode !== undefined) alternativeFix = ` · Resume ${pausedNode}`;
-  const advice = suggestActivation(lab, database, backups);
+  const advice = suggestActivation(lab, database, respondingNodes);
   return [{ code: 'database/no-active', message, ...advice, fix: `${advice.fix}${alternativeFix}`, database: id }];
 }
 
@@ -119,10 +116,10 @@ function noActiveWarnings(lab: string, database: DatabaseView, hasPersisted: Has
  * separately.
  */
 function hungActiveWarnings(lab: string, database: DatabaseView, node: string): readonly Warning[] {
-  const { id, short, promotedBy } = database;
-  const backups = getQuorum(database).voting;
+  const { id, short: shortName, promotedBy: failoverManager } = database;
+  const { voting: backups } = getQuorum(database);
   const [backup] = backups;
-  const message = `The active server of ${short} on ${node} does not respond, so writes fail.`;
+  const message = `The active server of ${shortName} on ${node} does not respond, so writes fail.`;
   // A failover must kill the hung server first. Otherwise it may resume later, and two servers would be active.
   const restart = advise(lab, 'A restart keeps its rows', { do: 'restart', nodes: [node] });
   const failoverFix =
@@ -130,9 +127,9 @@ function hungActiveWarnings(lab: string, database: DatabaseView, node: string): 
       ? ''
       : `. Or ${quoteRemedy(lab, { do: 'kill', nodes: [node] })}, then promote ${formatList(backups, 'or')}: ${quoteRemedy(lab, actionRemedy('promote', backup))}`;
   const advice =
-    promotedBy === undefined
+    failoverManager === undefined
       ? { ...restart, fix: `${restart.fix}${failoverFix}` }
-      : { fix: `${promotedBy} should restart it. Check its status.` };
+      : { fix: `${failoverManager} should restart it. Check its status.` };
   return [{ code: 'database/active-silent', message, ...advice, node, database: id }];
 }
 
@@ -142,10 +139,10 @@ function hungActiveWarnings(lab: string, database: DatabaseView, node: string): 
  */
 function suggestActivation(
   lab: string,
-  { promotedBy, replicas }: DatabaseView,
+  { promotedBy: failoverManager, replicas }: DatabaseView,
   respondingNodes: readonly string[],
 ): Advice & { fix: string } {
-  if (promotedBy !== undefined) return { fix: `${promotedBy} should promote a copy. Check its status.` };
+  if (failoverManager !== undefined) return { fix: `${failoverManager} should promote a copy. Check its status.` };
   const backups = replicas
     .filter(({ node, leads, cut }) => respondingNodes.includes(node) && leads === false && cut !== true)
     .toSorted((a, b) => (a.sync?.behind ?? 0) - (b.sync?.behind ?? 0));
@@ -158,8 +155,8 @@ function suggestActivation(
     if (server === undefined) return { fix: 'Bring back the active server.' };
     return advise(lab, `Start the servers on ${server.node}`, actionRemedy('start-servers', server.node));
   }
-  const names = backups.map(({ node }) => node);
-  const promote = advise(lab, `Promote ${formatList(names, 'or')}`, actionRemedy('promote', backup.node));
+  const backupNodes = backups.map(({ node }) => node);
+  const promote = advise(lab, `Promote ${formatList(backupNodes, 'or')}`, actionRemedy('promote', backup.node));
   if (stoppedSource === undefined) return promote;
   const start = advise(
     lab,
@@ -178,23 +175,23 @@ function backupDownWarnings(
   { node, kind, answers, asking }: Replica,
   hasPersisted: HasPersisted,
 ): readonly Warning[] {
-  const { id, short, promotedBy } = database;
+  const { id, short: shortName, promotedBy: failoverManager } = database;
   const isStopped = kind === 'stopped';
   const isDown = !answers && asking !== true && (isStopped || kind === 'unknown');
-  if (promotedBy !== undefined || !isDown) return [];
+  if (failoverManager !== undefined || !isDown) return [];
   if (!hasPersisted(`${id} ${node} ${kind}`, isStopped ? debounceMs.stopped : debounceMs.silent)) return [];
   const restart = advise(lab, 'If it hangs', { do: 'restart', nodes: [node] });
   const advice = isStopped
     ? advise(lab, 'Start it in its last role', actionRemedy('start-servers', node))
     : { ...restart, ...unknownCause(restart.fix) };
-  const message = `The server of ${short} on ${node} ${isStopped ? 'is stopped' : 'does not respond'}, so it cannot take over.`;
+  const message = `The server of ${shortName} on ${node} ${isStopped ? 'is stopped' : 'does not respond'}, so it cannot take over.`;
   return [{ code: 'replica/stopped', message, ...advice, node, database: id, unfinished: true }];
 }
 
 /**
  * Returns the warning about a backup that replicates nothing. If its source is not the active server, the advice is to
- * point the backup at the active one. A server that an action has made read-only may have unique rows, so the advice
- * for it is the action `rejoin` instead.
+ * point it at the active one. If an action has made it read-only, it may have unique rows, so the advice is to `rejoin`
+ * instead.
  */
 function outOfSyncWarnings(
   { lab, database }: { readonly lab: string; readonly database: DatabaseView },
@@ -202,18 +199,18 @@ function outOfSyncWarnings(
   hasPersisted: HasPersisted,
 ): readonly Warning[] {
   const replication = getReplicationStatus(replica, database);
-  const { id, short } = database;
+  const { id, short: shortName, promotedBy: failoverManager } = database;
   const { node, sync } = replica;
   if (replication?.state !== 'outOfSync' || !hasPersisted(`${id} ${node}`, debounceMs.connection)) return [];
   const source = database.replicas.find((one) => one.node === sync?.node);
   const isSourceABackup = source?.answers === true && source.leads === false;
   const code = isSourceABackup ? 'replica/backup-of-backup' : 'replica/not-in-sync';
   const status = replica.status === null ? '' : ` Its own status is \`${replica.status}\`.`;
-  const message = `The copy of ${short} on ${node} is not in sync: ${replication.why}.${status}`;
+  const message = `The copy of ${shortName} on ${node} is not in sync: ${replication.why}.${status}`;
   const { leader } = getQuorum(database);
   // A failover manager such as Pacemaker sets the source of its backups itself, and would undo a manual change.
-  const canRepointByHand = database.promotedBy === undefined && leader !== null && leader !== sync?.node;
-  const fix = canRepointByHand
+  const canRepointByHand = failoverManager === undefined && leader !== null && leader !== sync?.node;
+  const advice = canRepointByHand
     ? advise(
         lab,
         `Let ${node} replicate from ${leader}`,
@@ -227,5 +224,5 @@ function outOfSyncWarnings(
             },
       )
     : unknownCause();
-  return [{ code, message, ...fix, node, database: id }];
+  return [{ code, message, ...advice, node, database: id }];
 }

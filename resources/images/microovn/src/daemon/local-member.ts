@@ -14,7 +14,7 @@ export interface MemberSettings {
   readonly onRemoved: () => void;
 }
 
-/** The interface through which the MicroOVN daemon's background tasks and peer server use this node's `NodeMember`. */
+/** This node as a member of the cluster, as the daemon's background tasks and its peer server use it. */
 export interface LocalMember {
   readonly paths: MicroOvnPaths;
   readonly identity: MemberIdentity;
@@ -26,7 +26,7 @@ export interface LocalMember {
   /** Whether the other members removed this one by force while it was unreachable. */
   readonly wasRemovedByForce: boolean;
   /** Finds this member's own row in the contents of the cluster database. */
-  getOwnRow(snapshot: ClusterContents): ClusterMemberRow;
+  getOwnRow(contents: ClusterContents): ClusterMemberRow;
   callMember(address: string, call: PeerRequest): Promise<unknown>;
   isResponsive(member: ClusterMemberRow, timeoutMs: number): Promise<boolean>;
   enable(service: MicroOvnService): Promise<ServiceChange>;

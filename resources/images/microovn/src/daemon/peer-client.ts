@@ -21,32 +21,44 @@ export interface PeerRequest {
  * @param address `ip:port`
  * @throws DaemonApiError if the member responds with an error, Error `Get "https://…": <cause>` if it does not respond
  */
-export async function callPeer(address: string, pinned: PinnedCertificates, call: PeerRequest): Promise<unknown> {
-  const url = `https://${address}${call.path}`;
+export async function callPeer(
+  address: string,
+  pinnedCertificates: PinnedCertificates,
+  peerRequest: PeerRequest,
+): Promise<unknown> {
+  const url = `https://${address}${peerRequest.path}`;
   try {
     const port = Number(address.slice(address.lastIndexOf(':') + 1));
-    const socket = await connectPinned(bareAddress(address), port, pinned, call.connectTimeoutMs);
-    const { status, text } = await sendRequest(socket, call);
+    const socket = await connectPinned(bareAddress(address), port, pinnedCertificates, peerRequest.connectTimeoutMs);
+    const { status, text } = await sendRequest(socket, peerRequest);
     const value: unknown = JSON.parse(text);
     if (status === 200) return value;
     throw new DaemonApiError(status, (value as ApiError).error);
   } catch (error) {
     if (error instanceof DaemonApiError) throw error;
     // Imitates Go's HTTP errors, which write `GET` as `Get`.
-    const verb = call.method.charAt(0) + call.method.slice(1).toLowerCase();
-    throw new Error(`${verb} "${url}": ${describeThrownValue(error)}`, { cause: error });
+    const goMethodName = peerRequest.method.charAt(0) + peerRequest.method.slice(1).toLowerCase();
+    throw new Error(`${goMethodName} "${url}": ${describeThrownValue(error)}`, { cause: error });
   }
 }
 
 function sendRequest(
   socket: Awaited<ReturnType<typeof connectPinned>>,
-  call: PeerRequest,
+  peerRequest: PeerRequest,
 ): Promise<{ status: number; text: string }> {
   return new Promise((resolve, reject) => {
-    const timer = setTimeout(() => socket.destroy(new Error('context deadline exceeded')), call.responseTimeoutMs);
-    const body = call.body === undefined ? '' : JSON.stringify(call.body);
+    const timer = setTimeout(
+      () => socket.destroy(new Error('context deadline exceeded')),
+      peerRequest.responseTimeoutMs,
+    );
+    const body = peerRequest.body === undefined ? '' : JSON.stringify(peerRequest.body);
     const headers = { host: 'microovn', connection: 'close', 'content-length': Buffer.byteLength(body) };
-    const outgoing = request({ method: call.method, path: call.path, headers, createConnection: () => socket });
+    const outgoing = request({
+      method: peerRequest.method,
+      path: peerRequest.path,
+      headers,
+      createConnection: () => socket,
+    });
     outgoing.on('response', (response) => {
       let text = '';
       response.setEncoding('utf8');

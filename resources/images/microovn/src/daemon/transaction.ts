@@ -3,7 +3,10 @@ import type { Json } from '../../../../../shared/ovsdb/session.ts';
 /** One operation of an OVSDB transaction (RFC 7047 section 5.2). */
 export type OvsdbOperation = { readonly [key: string]: Json };
 
-/** Why a transaction failed. `wait`: the contents have changed in the meantime. `unique`: a name is already used. */
+/**
+ * A failed transaction. Its `kind` is `wait` if a `wait` operation found that the rows have changed, and `unique` if a
+ * name is already used.
+ */
 export class TransactionError extends Error {
   override readonly name = 'TransactionError';
 
@@ -32,10 +35,10 @@ function checkResult(result: Json): void {
 }
 
 /**
- * Builds the operations for optimistic concurrency. The generation is a change counter in table Cluster. The
- * transaction fails with kind `wait` if the counter differs from `generation`, and otherwise increases it.
+ * Builds the operations for optimistic concurrency on `generation`, the change counter in table Cluster. They increment
+ * the counter. If it no longer equals `expectedGeneration`, the transaction fails with kind `wait` instead.
  */
-export function checkAndBumpGeneration(generation: number): readonly OvsdbOperation[] {
+export function checkAndBumpGeneration(expectedGeneration: number): readonly OvsdbOperation[] {
   return [
     {
       op: 'wait',
@@ -43,7 +46,7 @@ export function checkAndBumpGeneration(generation: number): readonly OvsdbOperat
       where: [],
       columns: ['generation'],
       until: '==',
-      rows: [{ generation }],
+      rows: [{ generation: expectedGeneration }],
       timeout: 0,
     },
     { op: 'mutate', table: 'Cluster', where: [], mutations: [['generation', '+=', 1]] },
