@@ -2,45 +2,49 @@ import type { EngineNote } from '../../shared/model/engine.ts';
 import type { FoundNode } from './found-resources.ts';
 
 /**
- * What a node needs, named by purpose. Engines translate it to capabilities, devices and writable paths
+ * What a node needs, named by purpose. Engines translate it to Linux capabilities, devices and writable paths
  * (`docker/needs.ts`).
- * - `net-admin`: create bridges, set addresses. `net-settings`: write `/proc/sys/net` of its own network.
- * - `net-raw`: raw and packet sockets. `tun`: tun devices. `low-ports`: listen on ports below 1024.
- * - `all-files`: change owners, and read and write files of other users. `file-modes`: change modes of other users'
- *   files.
- * - `become-users`: run programs as other users. `other-users`: also send signals to them.
- * - `shared-memory`: more `/dev/shm` than an engine gives by default.
- * - `namespaces`: create network namespaces, as `ip netns` does. Root in such a node can take over the host.
- * - `containers`: run containers inside the node. Root in such a node can take over the host.
- * - `other-roots`: map root to a user of a container. LXC does that if it can write cgroups.
  */
 export type NodeCapability =
+  /** Create bridges, and set addresses. */
   | 'net-admin'
+  /** Open raw sockets and packet sockets. */
   | 'net-raw'
+  /** Use tun devices. */
   | 'tun'
+  /** Write to `/proc/sys/net` of its own network. */
   | 'net-settings'
+  /** Listen on ports below 1024. */
   | 'low-ports'
+  /** Change the owners of files, and read and write the files of other users. */
   | 'all-files'
+  /** Run programs as other users. */
   | 'become-users'
+  /** Run programs as other users, and send signals to them. */
   | 'other-users'
+  /** Change the modes of other users' files. */
   | 'file-modes'
+  /** Use more `/dev/shm` than an engine gives by default. */
   | 'shared-memory'
+  /** Create network namespaces, as `ip netns` does. Root in such a node can take over the host. */
   | 'namespaces'
+  /** Run containers inside the node. Root in such a node can take over the host. */
   | 'containers'
+  /** Map root to a user of a container. LXC does that if it can write cgroups. */
   | 'other-roots';
 
-/**
- * What Quorate expects of every engine: granting each `NodeCapability`, and the following.
- * - `networks`, `nodes`: create networks and nodes at all.
- * - `traffic`, `internal-traffic`: forward packets between nodes, in networks with and without an external route.
- * - `downloads`: let an image build reach package servers.
- */
+/** What Quorate expects of every engine. */
 export type EngineAbility =
   | NodeCapability
+  /** Create networks. */
   | 'networks'
+  /** Create nodes. */
   | 'nodes'
+  /** Forward packets between nodes in a network with an external route. */
   | 'traffic'
+  /** Forward packets between nodes in a network without an external route. */
   | 'internal-traffic'
+  /** Let an image build reach package servers. */
   | 'downloads'
   | 'ipv6'
   | 'pause'
@@ -48,8 +52,8 @@ export type EngineAbility =
   | 'process-limit';
 
 /**
- * A feature that an engine does not support in its present configuration. Its text serves both as a note in the
- * engine's health and as the error when the feature is needed.
+ * A feature that an engine does not support in its present configuration. The note is shown in the engine's health, and
+ * as the error when the feature is needed.
  */
 export interface UnsupportedFeature extends EngineNote {
   /** The abilities that are affected. Empty if nothing is certain to fail. */
@@ -61,7 +65,7 @@ export interface NetworkSpec {
   /** Full name, unique in the engine, e.g. `microovn-1-mgmt`. */
   readonly name: string;
   readonly lab: string;
-  /** `mgmt`, `underlay`. */
+  /** The network's purpose: `mgmt` or `underlay`. */
   readonly role: string;
   /** CIDR, e.g. `172.28.31.0/24`. */
   readonly subnet: string;
@@ -98,8 +102,8 @@ export interface NodeSpec {
    */
   readonly volumes?: readonly VolumeSpec[];
   /**
-   * Reuses the volumes of this node's previous container with their data, and that container's label `added`. Otherwise
-   * leftover volumes are deleted and created empty.
+   * Whether the node reuses the volumes of its previous container, with their data. It then also inherits that
+   * container's label `added`. Otherwise leftover volumes are deleted and created empty.
    */
   readonly takesOver?: boolean;
   /** Name of a snapshot of this lab. The node starts from the disk and volumes saved there instead of from `image`. */
@@ -124,7 +128,7 @@ export interface SidecarSpec {
    * suffix.
    */
   readonly purpose: string;
-  /** Tag of the image `net`. */
+  /** The tag of Quorate's image `net`, which sidecars run. */
   readonly image: string;
   readonly command: readonly string[];
   readonly needs: readonly Extract<NodeCapability, 'net-admin' | 'net-raw' | 'tun'>[];

@@ -1,7 +1,10 @@
 import { createInterface } from 'node:readline/promises';
 import { SetupError } from './say.mjs';
 
-/** The flags that skip confirmation. npm consumes them before a `--`, and passes them on after it. */
+/**
+ * The flags that skip confirmation. Before a `--`, npm turns them into `npm_config_yes`. After it, they arrive as
+ * arguments.
+ */
 export const yesFlags = ['--yes', '-y'];
 
 /** Whether the user has agreed to every change beforehand: `--yes` or `-y`, before or after `--`, or `CI=true`. */
@@ -24,17 +27,21 @@ export async function askPermission(question, command) {
   const { stdin, stderr } = process;
   if (!hasTerminal()) {
     const message = `${question} There is no terminal to ask in, so nothing was changed.`;
-    throw new SetupError(message, `${command}, or agree beforehand: npm start --yes, npm test --yes`, 3);
+    throw new SetupError(
+      message,
+      `${command}, or agree beforehand: npm start --yes, npm test --yes`,
+      /* exit code */ 3,
+    );
   }
   // Start a new line, since the prompt clears the line that it is on.
   stderr.write('\n');
   const readline = createInterface({ input: stdin, output: stderr });
   // Ctrl+C and Ctrl+D close the prompt without an answer, which counts as no.
-  const closed = new AbortController();
-  readline.once('close', () => closed.abort());
-  const pendingAnswer = readline.question(`    ${question} [Y/n] `, { signal: closed.signal });
+  const closeController = new AbortController();
+  readline.once('close', () => closeController.abort());
+  const pendingAnswer = readline.question(`    ${question} [Y/n] `, { signal: closeController.signal });
   const answer = await pendingAnswer.catch(() => 'no');
   readline.close();
   // `y`, `yes` and an empty answer mean yes.
-  if (!/^(y(es)?)?$/i.test(answer.trim())) throw new SetupError('Nothing was changed.', command, 3);
+  if (!/^(y(es)?)?$/i.test(answer.trim())) throw new SetupError('Nothing was changed.', command, /* exit code */ 3);
 }

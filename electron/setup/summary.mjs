@@ -18,10 +18,12 @@ export function summary(results, root) {
     report.files.map((fileResult) => ({ ...fileResult, suite, file: relative(root, fileResult.file) })),
   );
   const slowestFiles = files.toSorted((a, b) => b.seconds - a.seconds).slice(0, slowestFileCount);
-  // `once` has the tests that failed in the first run, and passed in the second.
-  const flakyEntries = files.flatMap(({ file, once = [] }) => once.map((failure) => describeFailure(file, failure)));
-  // `outside` has the failures that belong to no test file.
-  const failures = [
+  // A file's `once` lists the tests that failed in the first run, and passed in the second.
+  const flakyEntries = files.flatMap(({ file, once: flakyFailures = [] }) =>
+    flakyFailures.map((failure) => describeFailure(file, failure)),
+  );
+  // A report's `outside` lists the failures that belong to no test file.
+  const failureEntries = [
     ...results.flatMap(({ suite, report }) => report.outside.map((failure) => describeFailure(suite, failure))),
     ...files.flatMap(({ file, failures }) => failures.map((failure) => describeFailure(file, failure))),
   ];
@@ -29,7 +31,7 @@ export function summary(results, root) {
     ['Slowest files', slowestFiles.map(({ file, seconds }) => `${seconds.toFixed(1).padStart(7)} s  ${file}`)],
     ['Skipped', files.flatMap(describeSkips)],
     ['Flaky: failed, then passed alone', flakyEntries],
-    ['FAILED', failures],
+    ['FAILED', failureEntries],
   ];
   const counts = countTestResults(results);
   return {
@@ -65,5 +67,5 @@ function describeSkips({ file, skips = [] }) {
   });
 }
 
-const describeFailure = (where, { name, text }) =>
-  `${where} › ${name}\n${text.split('\n').slice(0, maxFailureLines).join('\n')}\n`;
+const describeFailure = (fileOrSuite, { name, text }) =>
+  `${fileOrSuite} › ${name}\n${text.split('\n').slice(0, maxFailureLines).join('\n')}\n`;

@@ -18,8 +18,9 @@
     onValue: (value: Setting) => void;
   }
   let { parameter, value, error, fix, suggestion, grants = [], onValue }: Props = $props();
-  /** A corrected value can be entered only into a number or a single line of text. `lines` marks a multi-line text. */
-  const canApplySuggestion = $derived(parameter.type === 'integer' || (parameter.type === 'text' && !parameter.lines));
+  const isMultiline = $derived(parameter.type === 'text' && parameter.lines);
+  /** Whether the error's suggested value can be entered with one click. */
+  const canApplySuggestion = $derived(parameter.type === 'integer' || (parameter.type === 'text' && !isMultiline));
   /**
    * Whether the number can be typed with a unit, such as `1G`. It then needs a text input instead of a number input.
    */
@@ -33,7 +34,7 @@
   {fix}
   {suggestion}
   {...canApplySuggestion ? { onUse: onValue } : {}}
-  wide={parameter.type === 'text' && parameter.lines}
+  wide={isMultiline}
 >
   {#snippet control({ id, describedBy, invalid })}
     {#if parameter.type === 'integer'}
@@ -80,7 +81,7 @@
           </ul>
         </div>
       {/if}
-    {:else if parameter.lines}
+    {:else if isMultiline}
       <textarea
         {id}
         class="all"

@@ -9,10 +9,10 @@ import { resultWords } from './words.ts';
 /** Returns the route to a run's result, within the screen of its lab. Null for a run that produces no result. */
 export function findResultRoute(run: RunView): ResultsRoute | null {
   const result = getRunResultRef(run);
-  return result && resultsRoute(run.lab, result.id);
+  return result === null ? null : resultsRoute(run.lab, result.id);
 }
 
-/** Finds the stored result of a run, once there is one. Reactive. */
+/** Finds the stored result of a run, once there is one. It reads reactive state. */
 export function findStoredResult({ stores }: Shell, run: RunView): ResultEntry | undefined {
   const id = getRunResultRef(run)?.id;
   return stores.results?.find((result) => result.id === id);
@@ -23,8 +23,8 @@ export const belongsToLab = (result: Pick<ResultEntry, 'lab' | 'ofEarlierLab'>, 
   result.lab === lab && result.ofEarlierLab !== true;
 
 /**
- * Counts the results of a lab or, for null, of all labs. Snapshots are not counted, because listing them takes the
- * engine some time. Reactive.
+ * Counts the results of a lab or, for null, of all labs. It reads reactive state. The Results page also lists
+ * snapshots, but those are not counted, because the engine is slow to list them.
  */
 export function countResults({ stores }: Shell, lab: string | null): number {
   return (stores.results ?? []).filter((result) => lab === null || belongsToLab(result, lab)).length;
@@ -37,7 +37,7 @@ export function countResults({ stores }: Shell, lab: string | null): number {
 export function buildResultsPaletteActions(shell: Shell, lab: string | null): readonly PaletteAction[] {
   const { all: allLabsTitle, of: formatLabTitle, also: keywords } = resultWords.palette;
   const group = words.palette.groups.go;
-  const createOpener = (to: string | null) => () => shell.router.go(resultsRoute(to));
+  const createOpener = (labFilter: string | null) => () => shell.router.go(resultsRoute(labFilter));
   return [
     ...(lab === null
       ? []

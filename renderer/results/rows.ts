@@ -23,17 +23,25 @@ export interface ResultRow extends ResultOutcome, Pick<ResultEntry, 'id' | 'lab'
 
 /**
  * Builds the list of results and snapshots, newest first.
- * @param isGone whether it is known that no lab has this name
+ * @param isLabGone whether it is known that no lab has this name
  */
 export function buildResultRows(
   results: readonly ResultEntry[],
   snapshots: readonly Snapshot[],
-  isGone: (lab: string) => boolean,
+  isLabGone: (lab: string) => boolean,
 ): readonly ResultRow[] {
-  const labText = (lab: string, isEarlier = false) => (isEarlier || isGone(lab) ? words.destroyed(lab) : lab);
+  const formatLabName = (lab: string, isEarlierLab = false) =>
+    isEarlierLab || isLabGone(lab) ? words.destroyed(lab) : lab;
   const resultRows = results.map((result): ResultRow => {
     const { mark, title, subject } = describeResult(result);
-    return { ...result, mark, title, subject, labText: labText(result.lab, result.ofEarlierLab), source: { result } };
+    return {
+      ...result,
+      mark,
+      title,
+      subject,
+      labText: formatLabName(result.lab, result.ofEarlierLab),
+      source: { result },
+    };
   });
   const snapshotRows = snapshots.map((snapshot): ResultRow => {
     const { lab, name, takenAt, complete, bytes } = snapshot;
@@ -46,20 +54,18 @@ export function buildResultRows(
       mark: complete ? null : 'warn',
       title: name,
       subject: complete ? size : pageWords.snapshots.interrupted,
-      labText: labText(lab),
+      labText: formatLabName(lab),
       source: { snapshot },
     };
   });
   return [...resultRows, ...snapshotRows].toSorted((a, b) => b.at - a.at);
 }
 
-/**
- * Formats the day of an entry, e.g. `Today` or `19 Dec`, with the year unless it is the current one. The time 0, which
- * an interrupted snapshot has, means unknown.
- */
-export function formatResultDay(at: number, now: number): string {
-  if (at === 0) return words.undated;
-  const [day, today] = [new Date(at), new Date(now)];
+/** Formats the day of an entry, e.g. `Today` or `19 Dec`, with the year unless it is the current one. */
+export function formatResultDay(timestamp: number, now: number): string {
+  // An interrupted snapshot has the timestamp 0.
+  if (timestamp === 0) return words.undated;
+  const [day, today] = [new Date(timestamp), new Date(now)];
   const yesterday = new Date(today.getFullYear(), today.getMonth(), today.getDate() - 1);
   if (day.toDateString() === today.toDateString()) return words.today;
   if (day.toDateString() === yesterday.toDateString()) return words.yesterday;
@@ -72,10 +78,10 @@ export function groupRowsByDay(
   rows: readonly ResultRow[],
   now: number,
 ): readonly (readonly [day: string, rows: readonly ResultRow[]])[] {
-  const days = new Map<string, ResultRow[]>();
+  const rowsByDay = new Map<string, ResultRow[]>();
   for (const row of rows) {
     const day = formatResultDay(row.at, now);
-    days.set(day, [...(days.get(day) ?? []), row]);
+    rowsByDay.set(day, [...(rowsByDay.get(day) ?? []), row]);
   }
-  return [...days];
+  return [...rowsByDay];
 }

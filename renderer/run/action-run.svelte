@@ -13,21 +13,20 @@
   import { showDoneToast } from './done-toast.ts';
 
   /**
-   * The card beside the canvas (the drawing of the lab) for a run that keeps the lab on the screen: the steps of an
-   * action, a data load or a restore, or the panel of a proof or an experiment.
-   * The card subscribes to its run, and closes by itself when there is nothing left to read.
+   * The panel beside the canvas that shows a run: the steps of an action, a data load or a restore, or the progress of
+   * a proof or an experiment. It subscribes to its run, and closes by itself when there is nothing left to read.
    */
   interface Props {
     runId: string;
     lab: LabState;
-    onShell: (node: string) => void;
+    onOpenTerminal: (node: string) => void;
     /**
-     * Whether a walkthrough is open. The walkthrough then tells the learner what an action has done, so the card can
+     * Whether a walkthrough is open. The walkthrough then tells the learner what an action has done, so the panel can
      * close.
      */
     isInWalkthrough: boolean;
   }
-  let { runId, lab, onShell, isInWalkthrough }: Props = $props();
+  let { runId, lab, onOpenTerminal, isInWalkthrough }: Props = $props();
   const shell = getShell();
   let run = $state.raw<RunView | null>(null);
   let subscriptionError = $state.raw<WireError | null>(null);
@@ -41,26 +40,26 @@
       { runId },
       (runView) => {
         run = runView;
-        // The card of a proof or an experiment stays until the user closes it, however it ended.
+        // The panel of a proof or an experiment stays until the user closes it, however the run ended.
         if (runView.proof !== undefined || runView.experiment !== undefined) return;
-        // The state `kept` means that the user chose to keep the lab as it is, so there is nothing left to show. The
-        // exception is a failed data load, which ends as `kept` without the user's choice. Its error must stay visible.
+        // The state `kept` means that the user chose to keep the lab as it is, so there is nothing left to show. But a
+        // failed data load ends as `kept` without the user's choice, and its error must stay visible.
         if (runView.state === 'kept' && runView.kind !== 'load-data') close();
-        // When a run is done, its card stays open so that the output can be read, except in two cases:
-        // - A restore closes, because the lab itself shows the result.
-        // - In a walkthrough, a run that reports no result text closes.
-        const staysOpen =
+        // The panel of a finished run stays open, so that its output can be read. There are two exceptions:
+        // - after a restore, because the lab itself shows the result;
+        // - in a walkthrough, if the run has no result text.
+        const staysOpenWhenDone =
           runView.kind !== 'restore-snapshot' &&
           (!untrack(() => isInWalkthrough) || findActionResult(runView) !== null);
-        if (runView.state !== 'done' || staysOpen) return;
+        if (runView.state !== 'done' || staysOpenWhenDone) return;
         close();
         showDoneToast(shell, runView);
       },
       (error) => (subscriptionError = error),
     );
   });
-  // Close the card if the subscription fails, as it does when a restarted backend does not know the run. Its commands
-  // are still in the command history.
+  // Close the panel if the subscription fails, as it does when a restarted backend does not know the run. The run's
+  // commands are still in the command history.
   $effect(() => {
     if (subscriptionError !== null) close();
   });
@@ -72,7 +71,7 @@
   {:else if run?.experiment !== undefined && run.id === runId}
     <ExperimentPanel {run} view={run.experiment} {lab} onClose={close} />
   {:else if run !== null && run.id === runId}
-    <Steps {run} {lab} onOpenTerminal={onShell} onClose={close} />
+    <Steps {run} {lab} {onOpenTerminal} onClose={close} />
   {:else}
     <p class="wait dim"><Mark kind="run" />{words.run.starting}</p>
   {/if}

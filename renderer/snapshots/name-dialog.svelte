@@ -14,19 +14,19 @@
     onClose: () => void;
   }
   let { lab, tasks, onClose }: Props = $props();
-  const text = words.snapshots;
+  const snapshotWords = words.snapshots;
   const formId = $props.id();
 
   let name = $state('');
   let error = $state.raw<WireError | null>(null);
-  let isTaking = $state(false);
+  let isTakingSnapshot = $state(false);
   let nameField = $state<HTMLInputElement | null>(null);
   const isNameError = $derived(error?.field === 'name');
 
-  async function take(event: SubmitEvent): Promise<void> {
+  async function takeSnapshot(event: SubmitEvent): Promise<void> {
     event.preventDefault();
-    if (isTaking) return;
-    isTaking = true;
+    if (isTakingSnapshot) return;
+    isTakingSnapshot = true;
     error = null;
     try {
       const trimmedName = name.trim();
@@ -34,20 +34,20 @@
       onClose();
     } catch (thrown) {
       error = toWireError(thrown);
-      isTaking = false;
+      isTakingSnapshot = false;
       nameField?.focus();
     }
   }
 </script>
 
-<Dialog open title={text.nameTitle(lab)} lead={text.nameLead} {onClose} focus={() => nameField}>
-  <form id={formId} onsubmit={(event) => void take(event)}>
+<Dialog open title={snapshotWords.nameTitle(lab)} lead={snapshotWords.nameLead} {onClose} focus={() => nameField}>
+  <form id={formId} onsubmit={(event) => void takeSnapshot(event)}>
     {#if error !== null && !isNameError}
       <Notice kind="danger" urgent title={error.message} text={error.fix ?? ''} />
     {/if}
     <Field
-      title={text.name}
-      help={text.nameHelp}
+      title={snapshotWords.name}
+      help={snapshotWords.nameHelp}
       error={isNameError ? error?.message : undefined}
       fix={isNameError ? error?.fix : undefined}
     >
@@ -67,7 +67,7 @@
   </form>
   {#snippet actions()}
     <Button onclick={onClose}>{words.common.cancel}</Button>
-    <Button kind="primary" type="submit" form={formId} busy={isTaking}>{text.take}</Button>
+    <Button kind="primary" type="submit" form={formId} busy={isTakingSnapshot}>{snapshotWords.take}</Button>
   {/snippet}
 </Dialog>
 

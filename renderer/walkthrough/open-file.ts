@@ -6,19 +6,19 @@ import { words } from '../lib/words.ts';
 
 /** The interval for polling a file that only this page can read, because the backend does not know its path. */
 const pollIntervalMs = 1000;
-const extensions = ['.md', '.markdown'];
+const walkthroughExtensions = ['.md', '.markdown'];
 
 /** The functions that stop polling such a file, by the walkthrough's name. */
 const stopPollingByName = new Map<string, () => void>();
 
 /** Whether a file can be a walkthrough, judging by its extension. */
 export const isWalkthroughFile = ({ name }: File): boolean =>
-  extensions.some((extension) => name.toLowerCase().endsWith(extension));
+  walkthroughExtensions.some((extension) => name.toLowerCase().endsWith(extension));
 
 /** Lets the user choose a walkthrough's Markdown file, and opens it. */
 export async function chooseWalkthrough(shell: Shell): Promise<void> {
   const isInBrowser = shell.desktop === null;
-  const chosen = await chooseFile('text/markdown', extensions, isInBrowser);
+  const chosen = await chooseFile('text/markdown', walkthroughExtensions, isInBrowser);
   if (chosen !== null) await openWalkthrough(shell, chosen);
 }
 
@@ -29,8 +29,9 @@ export async function chooseWalkthrough(shell: Shell): Promise<void> {
  */
 export async function openWalkthrough(shell: Shell, { file, handle }: ChosenFile): Promise<void> {
   const path = shell.desktop?.pathOf(file) ?? '';
-  const name = path === '' ? await uploadCopy(shell, file) : path;
-  if (path === '' && handle !== null) pollFile(shell, name, handle, file.lastModified);
+  const isPathKnown = path !== '';
+  const name = isPathKnown ? path : await uploadCopy(shell, file);
+  if (!isPathKnown && handle !== null) pollFile(shell, name, handle, file.lastModified);
   shell.walkthroughDialogs.open({ kind: 'file', name });
 }
 

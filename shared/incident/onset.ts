@@ -14,45 +14,48 @@ const reapplyLinksMs = 10_000;
 export const getEventTime = (event: LabEvent): Millis => Date.parse(event.timestamp);
 
 /**
- * Filters out link events that only restore the previous state. They occur when a node starts, since its link faults
- * are lost and then reapplied. They also occur when observation of the lab resumes.
+ * Filters out link events that only re-establish the previous state of the links. They occur when a node starts, since
+ * its link faults are lost and then reapplied. They also occur when observation of the lab resumes.
  */
 export function dropRepeatedLinkEvents(events: readonly LabEvent[]): readonly LabEvent[] {
-  const repeated = new Set<LabEvent>();
-  // `steady` is the last link event that counts, so it describes the steady state of the links. `heldEvents` are the
-  // link events that closely followed a node's start. Those are dropped if the links then return to the steady state.
-  let steady: LabEvent | undefined;
-  let heldEvents: LabEvent[] = [];
-  let startedAt = -Infinity;
+  const repeatedEvents = new Set<LabEvent>();
+  // The last link event that counts, which describes the steady state of the links.
+  let steadyStateEvent: LabEvent | undefined;
+  // Link events that closely followed a node's start. They are dropped if the links then return to the steady state.
+  let eventsAfterStart: LabEvent[] = [];
+  let lastNodeStartAt = -Infinity;
   for (const event of events) {
-    if (event.type === 'node' && event.action === 'start') startedAt = getEventTime(event);
+    if (event.type === 'node' && event.action === 'start') lastNodeStartAt = getEventTime(event);
     if (event.type !== 'link') continue;
-    const isRightAfterStart = getEventTime(event) - startedAt < reapplyLinksMs;
+    const isRightAfterStart = getEventTime(event) - lastNodeStartAt < reapplyLinksMs;
     if (!isRightAfterStart) {
-      // The links did not return to the steady state in time, so the held events count.
-      steady = heldEvents.at(-1) ?? steady;
-      heldEvents = [];
+      // The links did not return to the steady state in time, so the events after the start count.
+      steadyStateEvent = eventsAfterStart.at(-1) ?? steadyStateEvent;
+      eventsAfterStart = [];
     }
     // The attribute `is` describes the state of the links after the event.
     const restoresSteadyState =
-      event.action === 'change' && steady !== undefined && event.attributes['is'] === steady.attributes['is'];
+      event.action === 'change' &&
+      steadyStateEvent !== undefined &&
+      event.attributes['is'] === steadyStateEvent.attributes['is'];
     if (restoresSteadyState) {
-      for (const repeatedEvent of [...heldEvents, event]) repeated.add(repeatedEvent);
-      heldEvents = [];
-    } else if (isRightAfterStart && steady?.action === 'change') heldEvents.push(event);
-    else steady = event;
+      for (const repeatedEvent of [...eventsAfterStart, event]) repeatedEvents.add(repeatedEvent);
+      eventsAfterStart = [];
+    } else if (isRightAfterStart && steadyStateEvent?.action === 'change') eventsAfterStart.push(event);
+    else steadyStateEvent = event;
   }
-  return events.filter((event) => !repeated.has(event));
+  return events.filter((event) => !repeatedEvents.has(event));
 }
 
 /**
- * Returns when the state that an event reports began. Null if the event came right after observation started (an event
- * of type `recorder`), because the state may then be older.
+ * Returns when the state that an event reports began. Null if the event came right after observation started, because
+ * the state may then be older.
  */
 export function findOnsetTime(event: LabEvent | undefined, events: readonly LabEvent[]): Millis | null {
   if (event === undefined) return null;
+  // An event of the type `recorder` marks the start of observation.
   const observationStart = events.slice(0, events.indexOf(event)).findLast(({ type }) => type === 'recorder');
-  return observationStart !== undefined && getEventTime(event) - getEventTime(observationStart) < changeSettleMs
-    ? null
-    : getEventTime(event);
+  const isRightAfterObservationStart =
+    observationStart !== undefined && getEventTime(event) - getEventTime(observationStart) < changeSettleMs;
+  return isRightAfterObservationStart ? null : getEventTime(event);
 }

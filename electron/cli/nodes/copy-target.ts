@@ -6,12 +6,11 @@ import { FileDrafts, hasFsErrorCode, createFsError, writeFully } from '../../lib
 import type { ByteOutput } from '../special-files.ts';
 import type { CopyRemarks } from './copy-source.ts';
 
-/**
- * The final path of an entry of the copy. If the entry is inside a new folder, `draft` is its temporary path until the
- * copy is complete. Otherwise `draft` is null.
- */
+/** Where a file, folder or link of the copy goes. */
 interface Destination {
+  /** The final path. */
   readonly path: Buffer;
+  /** The temporary path of a new folder, or of an entry inside one. Otherwise null. */
   readonly draft: Buffer | null;
 }
 
@@ -22,11 +21,13 @@ interface Destination {
 const unsafeNamePattern = process.platform === 'win32' ? /^[. ]*$|[\0\\:]/ : /^\.{0,2}$|\0/;
 
 /**
- * The receiving side of `quorate cp` out of a node: writes the frames of a copy (messages with a type letter, a number
- * and content) to this computer, as `cp -r` does. Files are written to temporary paths, called drafts, and moved into
- * place at the end. The node is not trusted, so it does not choose the name of the copy. An entry is only accepted
- * inside a folder that the node has sent before, so nothing is ever written through a symbolic link that the node has
- * sent. `resources/node-programs/receive-files.pl` applies the same rules when a node is the target.
+ * The receiving side of `quorate cp` out of a node: writes the copy to this computer, as `cp -r` does. The node sends
+ * frames, each with a type letter, a number and content. Files are written to temporary paths, called drafts, and moved
+ * into place at the end.
+ *
+ * The node is not trusted. It does not choose the name of the copy, and may only send entries inside folders that it
+ * has sent before. So nothing is ever written through a symbolic link from the node.
+ * `resources/node-programs/receive-files.pl` applies the same rules when a node is the target.
  */
 export class LocalCopyTarget {
   readonly #drafts = new FileDrafts();
@@ -37,28 +38,30 @@ export class LocalCopyTarget {
    * end.
    */
   readonly #restrictedFolders: { readonly path: Buffer; readonly mode: number }[] = [];
-  /** The regular file that is being written, and the offset (`at`) of the next write. */
-  #file: { readonly fd: number; at: number } | null = null;
+  /** The regular file that is being written. */
+  #openFile: { readonly fd: number; at: number } | null = null;
   /** The existing pipe or device that is being written instead of a regular file. */
-  #sink: ByteOutput | null = null;
+  #pipeOrDevice: ByteOutput | null = null;
   #hasRoot = false;
   /** The local path of the latest entry, for error messages. */
   current: Buffer;
 
-  /** @param name the name of the copy if the target is a folder, or `.` to copy into that folder itself */
+  /** @param nameInTarget the name of the copy if the target is a folder, or `.` to copy into that folder itself */
   constructor(
     private readonly target: string,
-    private readonly name: string,
+    private readonly nameInTarget: string,
     private readonly remarks: CopyRemarks,
-    private readonly openSink: (path: Buffer) => Promise<ByteOutput>,
+    private readonly openPipeOrDevice: (path: Buffer) => Promise<ByteOutput>,
   ) {
     this.current = Buffer.from(target);
   }
 
   /**
-   * Processes one frame: `D` a folder, `F` a file, `L` a symbolic link, `P` a named pipe, `B` (a piece of) a file's
-   * bytes, `Z` a hole (a run of zeros), `N` a note, `S` a skipped entry. `E` ends the copy, and moves everything into
-   * place.
+   * Processes one frame. The types are:
+   * - `D` a folder, `F` a file, `L` a symbolic link, `P` a named pipe;
+   * - `B` the next bytes of a file, `Z` a hole in it (a run of zeros);
+   * - `N` a note for the user, `S` a skipped entry;
+   * - `E` the end of the copy, which moves everything into place.
    * @param modeOrLength the mode of a folder, file or pipe, or the length of a hole
    * @throws LabError, and the errors of `node:fs`
    */
@@ -68,45 +71,49 @@ export class LocalCopyTarget {
     if (type === 'N') return this.remarks.note(content.toString());
     if (type === 'S') return this.remarks.skip(content.toString());
     // Any other frame means that the previous file is complete.
-    await this.#endFile(true);
+    await this.#endFile(/* succeeded */ true);
     if (type === 'E') return this.#moveIntoPlace();
     // The content is the entry's relative path. For a link, a zero byte and the link's target follow.
     const pathEnd = type === 'L' ? content.indexOf(0) : content.length;
     // Latin-1 preserves every byte, even of a name that is not UTF-8.
-    const relative = content.toString('latin1', 0, pathEnd);
-    const destination = this.#resolveDestination(type, relative);
+    const relativePath = content.toString('latin1', 0, pathEnd);
+    const destination = this.#resolveDestination(type, relativePath);
     this.current = destination.path;
-    // Nothing can exist yet inside a new folder.
-    const existing = destination.draft === null ? fs.lstatSync(destination.path, { throwIfNoEntry: false }) : undefined;
+    const isInNewFolder = destination.draft !== null;
+    const existingStats = isInNewFolder ? undefined : fs.lstatSync(destination.path, { throwIfNoEntry: false });
     // The masks keep the permission bits and a folder's sticky bit, and drop setuid and setgid.
-    if (type === 'D') this.#folders.set(relative, this.#addFolder(destination, existing, modeOrLength & 0o1777));
-    else if (type === 'F') await this.#addFile(destination, existing, modeOrLength & 0o777);
-    else if (type === 'L') this.#addLink(destination, existing, content.subarray(pathEnd + 1));
-    else if (type === 'P') this.#addPipe(destination, existing, modeOrLength & 0o777);
+    if (type === 'D')
+      this.#folders.set(relativePath, this.#addFolder(destination, existingStats, modeOrLength & 0o1777));
+    else if (type === 'F') await this.#addFile(destination, existingStats, modeOrLength & 0o777);
+    else if (type === 'L') this.#addLink(destination, existingStats, content.subarray(pathEnd + 1));
+    else if (type === 'P') this.#addPipe(destination, existingStats, modeOrLength & 0o777);
     else throw createInvalidCopyError(`a frame of the type ${type}`);
   }
 
   /** Removes the temporary files that were not moved into place. Must always be called. */
   async close(): Promise<void> {
-    await this.#endFile(false).finally(() => this.#drafts.close());
+    await this.#endFile(/* succeeded */ false).finally(() => this.#drafts.close());
   }
 
   /**
    * Returns where an entry goes. The first entry is the root. Any other must have a safe name, in a folder received
    * earlier.
    */
-  #resolveDestination(type: string, relative: string): Destination {
-    if (!this.#hasRoot && relative === '' && (type === 'D' || type === 'F')) {
+  #resolveDestination(type: string, relativePath: string): Destination {
+    if (!this.#hasRoot && relativePath === '' && (type === 'D' || type === 'F')) {
       this.#hasRoot = true;
       return { path: this.#resolveRoot(type), draft: null };
     }
     // Splits `a/b/c` into `a/b` and `c`.
-    const [, parent = '', name = ''] = /^(?:(.+)\/)?([^/]+)$/s.exec(relative) ?? [];
+    const [, parent = '', name = ''] = /^(?:(.+)\/)?([^/]+)$/s.exec(relativePath) ?? [];
     const folder = this.#folders.get(parent);
     if (folder === undefined || unsafeNamePattern.test(name))
-      throw createInvalidCopyError(`the path ${JSON.stringify(relative)}`);
-    const bytes = Buffer.from(name, 'latin1');
-    return { path: joinBytePath(folder.path, bytes), draft: folder.draft && joinBytePath(folder.draft, bytes) };
+      throw createInvalidCopyError(`the path ${JSON.stringify(relativePath)}`);
+    const nameBytes = Buffer.from(name, 'latin1');
+    return {
+      path: joinBytePath(folder.path, nameBytes),
+      draft: folder.draft === null ? null : joinBytePath(folder.draft, nameBytes),
+    };
   }
 
   /**
@@ -116,16 +123,16 @@ export class LocalCopyTarget {
   #resolveRoot(type: 'D' | 'F'): Buffer {
     const target = Buffer.from(this.target);
     if (fs.statSync(target, { throwIfNoEntry: false })?.isDirectory() === true)
-      return joinBytePath(resolveBytePath(target), this.name);
+      return joinBytePath(resolveBytePath(target), this.nameInTarget);
     if (type === 'F' && /[/\\]$/.test(this.target))
       throw new LabError('input/invalid', `There is no folder ${this.target}.`);
     return resolveBytePathFolder(target);
   }
 
-  /** Creates a new folder at a temporary path, or reuses an existing folder. `existing` is what is at `path` now. */
-  #addFolder({ path, draft }: Destination, existing: fs.Stats | undefined, mode: number): Destination {
-    if (existing?.isDirectory() === true) return { path, draft: null };
-    if (existing !== undefined) throw createFsError(path, 'Cannot overwrite a file or a link with a folder');
+  /** Creates a new folder at a temporary path, or reuses an existing folder. */
+  #addFolder({ path, draft }: Destination, existingStats: fs.Stats | undefined, mode: number): Destination {
+    if (existingStats?.isDirectory() === true) return { path, draft: null };
+    if (existingStats !== undefined) throw createFsError(path, 'Cannot overwrite a file or a link with a folder');
     const createdPath = draft ?? this.#drafts.createForNewFile(path);
     // The owner needs full access while the folder is being filled.
     fs.mkdirSync(createdPath, mode | 0o700);
@@ -136,21 +143,21 @@ export class LocalCopyTarget {
   }
 
   /** Opens the output for the bytes that follow: a draft for a regular file, or an existing pipe or device itself. */
-  async #addFile({ path, draft }: Destination, existing: fs.Stats | undefined, mode: number): Promise<void> {
-    if (existing === undefined) {
-      this.#file = { fd: fs.openSync(draft ?? this.#drafts.createForNewFile(path), 'wx', mode), at: 0 };
+  async #addFile({ path, draft }: Destination, existingStats: fs.Stats | undefined, mode: number): Promise<void> {
+    if (existingStats === undefined) {
+      this.#openFile = { fd: fs.openSync(draft ?? this.#drafts.createForNewFile(path), 'wx', mode), at: 0 };
       return;
     }
     const resolvedStats = fs.statSync(path, { throwIfNoEntry: false });
     if (resolvedStats === undefined) throw createFsError(path, 'Not writing through a dangling link');
     if (resolvedStats.isDirectory()) throw createFsError(path, 'Cannot overwrite a folder with a file');
     if (resolvedStats.isFile())
-      this.#file = { fd: fs.openSync(this.#drafts.createForExistingFile(path), 'wx', 0o600), at: 0 };
-    else this.#sink = await this.openSink(path);
+      this.#openFile = { fd: fs.openSync(this.#drafts.createForExistingFile(path), 'wx', 0o600), at: 0 };
+    else this.#pipeOrDevice = await this.openPipeOrDevice(path);
   }
 
-  #addLink({ path, draft }: Destination, existing: fs.Stats | undefined, linkTarget: Buffer): void {
-    if (existing !== undefined && !existing.isFile() && !existing.isSymbolicLink())
+  #addLink({ path, draft }: Destination, existingStats: fs.Stats | undefined, linkTarget: Buffer): void {
+    if (existingStats !== undefined && !existingStats.isFile() && !existingStats.isSymbolicLink())
       throw createFsError(path, 'Only a file can be replaced by a link');
     const createdPath = draft ?? this.#drafts.createForNewFile(path, { isLink: true });
     try {
@@ -158,13 +165,13 @@ export class LocalCopyTarget {
     } catch (error) {
       // Windows needs a privilege for links, and some file systems have none.
       if (!hasFsErrorCode(error, 'EPERM', 'ENOTSUP')) throw error;
-      this.#skip(createdPath, `${path.toString()} is a link, which cannot be made there.`);
+      this.#skipEntry(createdPath, `${path.toString()} is a link, which cannot be made there.`);
     }
   }
 
-  #addPipe({ path, draft }: Destination, existing: fs.Stats | undefined, mode: number): void {
-    if (existing?.isFIFO() === true) return;
-    if (existing !== undefined) throw createFsError(path, 'Cannot overwrite it with a pipe');
+  #addPipe({ path, draft }: Destination, existingStats: fs.Stats | undefined, mode: number): void {
+    if (existingStats?.isFIFO() === true) return;
+    if (existingStats !== undefined) throw createFsError(path, 'Cannot overwrite it with a pipe');
     const createdPath = draft ?? this.#drafts.createForNewFile(path);
     // Node.js cannot create a named pipe itself, nor pass `mkfifo` an argument that is not UTF-8.
     const isValidUtf8 = Buffer.from(createdPath.toString()).equals(createdPath);
@@ -172,27 +179,27 @@ export class LocalCopyTarget {
       !isValidUtf8 ||
       spawnSync('mkfifo', ['-m', (mode & 0o755).toString(8), '--', createdPath.toString()]).status !== 0
     )
-      this.#skip(createdPath, `${path.toString()} is a pipe, which cannot be made there.`);
+      this.#skipEntry(createdPath, `${path.toString()} is a pipe, which cannot be made there.`);
   }
 
   /** Reports an entry that could not be created, and forgets its draft. */
-  #skip(draft: Buffer, why: string): void {
+  #skipEntry(draft: Buffer, message: string): void {
     this.#drafts.forget(draft);
-    this.remarks.skip(why);
+    this.remarks.skip(message);
   }
 
   async #addBytes(bytes: Buffer): Promise<void> {
-    if (this.#file !== null) {
-      writeFully(this.#file.fd, bytes, this.#file.at);
-      this.#file.at += bytes.length;
-    } else if (this.#sink === null) throw createInvalidCopyError('bytes without a file');
-    else if (!(await this.#sink.write(bytes))) throw createFsError(this.current, 'Its reader is gone', 'EPIPE');
+    if (this.#openFile !== null) {
+      writeFully(this.#openFile.fd, bytes, this.#openFile.at);
+      this.#openFile.at += bytes.length;
+    } else if (this.#pipeOrDevice === null) throw createInvalidCopyError('bytes without a file');
+    else if (!(await this.#pipeOrDevice.write(bytes))) throw createFsError(this.current, 'Its reader is gone', 'EPIPE');
   }
 
   async #addHole(length: number): Promise<void> {
-    if (this.#file !== null) {
-      this.#file.at += length;
-      return fs.ftruncateSync(this.#file.fd, this.#file.at);
+    if (this.#openFile !== null) {
+      this.#openFile.at += length;
+      return fs.ftruncateSync(this.#openFile.fd, this.#openFile.at);
     }
     // A pipe or a device cannot have holes, so it gets the zeros.
     const zeros = Buffer.alloc(65_536);
@@ -201,10 +208,10 @@ export class LocalCopyTarget {
   }
 
   async #endFile(succeeded: boolean): Promise<void> {
-    const [file, sink] = [this.#file, this.#sink];
-    [this.#file, this.#sink] = [null, null];
+    const [file, pipeOrDevice] = [this.#openFile, this.#pipeOrDevice];
+    [this.#openFile, this.#pipeOrDevice] = [null, null];
     if (file !== null) fs.closeSync(file.fd);
-    await sink?.close(succeeded);
+    await pipeOrDevice?.close(succeeded);
   }
 
   /** Moves all drafts to their final paths, and then gives the restricted folders their final modes. */

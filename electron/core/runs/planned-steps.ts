@@ -11,7 +11,7 @@ const maxSubnetAttempts = 8;
 
 /** The services for executing steps, plus an approval check. */
 export interface PlannedStepsDependencies extends ExecutionDeps {
-  /** Called with the steps that are about to run, however they were planned. @throws LabError if they must not run */
+  /** Called with the steps that are about to run. @throws LabError if they must not run */
   readonly approve?: (steps: readonly Step[]) => Promise<void>;
 }
 
@@ -21,17 +21,17 @@ export interface PlannedStepsDependencies extends ExecutionDeps {
  * so that a later run can continue if the backend is killed.
  */
 export class PlannedSteps {
-  /** The lab's nodes and networks at planning time, if known. Used once only, because the first step makes it stale. */
+  /**
+   * The lab's nodes and networks at planning time, if known. They are used only once, because the first step may change
+   * them.
+   */
   #resourcesAtPlanning: FoundResources | undefined;
   /** The number of follow-up actions that this run has completed. */
-  #completedFollowUps = 0;
-  /** Whether the steps of the current follow-up action have been appended to `record`, the run's list of steps. */
+  #completedFollowUpCount = 0;
+  /** Whether the steps of the current follow-up action have been appended to `record`, which lists the run's steps. */
   #isFollowUpInRecord = false;
-  /**
-   * The promise of the plan's `onNodesRunning` hook, which stores data on new nodes. Null until the hook has been
-   * called.
-   */
-  #nodesMadeHookResult: Promise<void> | null = null;
+  /** The promise of the plan's `onNodesRunning` hook. Null until the hook has been called. */
+  #nodesRunningHookResult: Promise<void> | null = null;
 
   constructor(
     private readonly plan: RunPlan,
@@ -48,17 +48,17 @@ export class PlannedSteps {
     const followUps = this.plan.followUps;
     if (followUps === undefined) return;
     for (;;) {
-      // If a follow-up action is in the record, its steps have just finished. Count it before storing its state, so
-      // that a retry continues with the next action even if storing fails.
+      // If a follow-up action is in the record, its steps have just finished. Count it before storing its state: if
+      // storing fails, a retry must continue with the next action.
       if (this.#isFollowUpInRecord) {
-        const completedIndex = this.#completedFollowUps;
-        this.#completedFollowUps++;
+        const completedIndex = this.#completedFollowUpCount;
+        this.#completedFollowUpCount++;
         this.#isFollowUpInRecord = false;
         await followUps.mark(completedIndex, 'done');
       }
-      const steps = await followUps.planNext(this.#completedFollowUps);
+      const steps = await followUps.planNext(this.#completedFollowUpCount);
       if (steps === null) return;
-      await followUps.mark(this.#completedFollowUps, 'begun');
+      await followUps.mark(this.#completedFollowUpCount, 'begun');
       this.record.append(steps);
       this.#isFollowUpInRecord = true;
       await this.#runPendingSteps(signal);
@@ -66,38 +66,41 @@ export class PlannedSteps {
   }
 
   /**
-   * Appends steps to the run, and executes only those. If one fails, whatever they stopped is started again.
+   * Appends steps to the run, and executes only those. If one fails, they are rolled back.
    * @throws LabError of the failed step, or 'cancelled'
    */
   async add(steps: readonly Step[], signal: AbortSignal): Promise<void> {
-    const from = this.record.steps.length;
+    const firstStepIndex = this.record.steps.length;
     this.record.append(steps);
     try {
-      await executeSteps(this.record, this.deps, { ...this.hooks, signal, from });
+      await executeSteps(this.record, this.deps, { ...this.hooks, signal, from: firstStepIndex });
     } catch (thrown) {
-      throw await this.rollBack(thrown, from);
+      throw await this.rollBack(thrown, firstStepIndex);
     }
   }
 
   /**
-   * After a failure, restarts whatever the steps from index `from` on have stopped, by running the undos that are
-   * marked `undoAtOnce`.
+   * After a failure, restarts whatever the steps from `firstStepIndex` on have stopped. It runs only the undo commands
+   * of steps that set `undoAtOnce`.
    * @returns `error`, or an error that also reports the failure of the rollback
    */
-  async rollBack<E>(error: E, from = 0): Promise<E | LabError> {
-    const [failure] = await undoExecution(this.record, this.deps, this.hooks.changed, 'at once', from).catch(
-      (thrown: unknown) => [{ why: toWireError(thrown).message }],
-    );
-    if (failure === undefined) return error;
-    const message = `${toWireError(error).message} The rollback failed too: ${failure.why}`;
+  async rollBack<E>(error: E, firstStepIndex = 0): Promise<E | LabError> {
+    const [undoFailure] = await undoExecution(
+      this.record,
+      this.deps,
+      this.hooks.changed,
+      'at once',
+      firstStepIndex,
+    ).catch((thrown: unknown) => [{ why: toWireError(thrown).message }]);
+    if (undoFailure === undefined) return error;
+    const message = `${toWireError(error).message} The rollback failed too: ${undoFailure.why}`;
     return new LabError('command/failed', message, { ...toWireError(error), cause: error });
   }
 
   /** Plans the remaining steps again from the lab's current state. @throws LabError */
   async replan(): Promise<void> {
-    this.#nodesMadeHookResult = null;
-    // Null means that the user retries, rather than an error forcing a new plan.
-    const steps = await this.plan.replan(null);
+    this.#nodesRunningHookResult = null;
+    const steps = await this.plan.replan(/* error that forces a new plan */ null);
     this.#isFollowUpInRecord = false;
     if (steps !== null) this.record.replan(steps);
   }
@@ -109,7 +112,7 @@ export class PlannedSteps {
     for (let attempts = 1; ; attempts++) {
       try {
         await this.#runPendingSteps(signal);
-        await this.#nodesMadeHookResult;
+        await this.#nodesRunningHookResult;
         return;
       } catch (thrown) {
         // Two backends can choose the same subnet at the same time. The engine then refuses the second network, so undo
@@ -127,29 +130,29 @@ export class PlannedSteps {
   /** Checks the approval of the steps that are not done yet, and executes them. */
   async #runPendingSteps(signal: AbortSignal): Promise<void> {
     await this.deps.approve?.(this.record.steps.filter(({ state }) => state !== 'done').map(({ step }) => step));
-    const found = this.#resourcesAtPlanning;
+    const resourcesAtPlanning = this.#resourcesAtPlanning;
     this.#resourcesAtPlanning = undefined;
     return executeSteps(this.record, this.deps, {
       signal,
       changed: this.hooks.changed,
-      onStep: (record) => {
-        this.hooks.onStep(record);
-        const { step, state } = record;
-        const isBeforeFollowUps = this.#completedFollowUps === 0 && !this.#isFollowUpInRecord;
-        if (isBeforeFollowUps && step.kind === 'nodes' && (state === 'done' || state === 'skipped'))
-          this.#startNodesMadeHook();
+      onStep: (stepRecord) => {
+        this.hooks.onStep(stepRecord);
+        const { step, state } = stepRecord;
+        const isBeforeFollowUps = this.#completedFollowUpCount === 0 && !this.#isFollowUpInRecord;
+        const areNodesRunning = step.kind === 'nodes' && (state === 'done' || state === 'skipped');
+        if (isBeforeFollowUps && areNodesRunning) this.#startNodesRunningHook();
       },
-      ...(found === undefined ? {} : { found }),
+      ...(resourcesAtPlanning === undefined ? {} : { found: resourcesAtPlanning }),
     });
   }
 
   /**
-   * Calls the plan's `onNodesRunning` hook once, as soon as the nodes are running. In a deploy, the hook stores in the
-   * nodes that all follow-up actions are still to run.
+   * Calls the plan's `onNodesRunning` hook, unless it has been called already. In a deploy, the hook stores in the
+   * nodes that no follow-up action has run yet.
    */
-  #startNodesMadeHook(): void {
-    this.#nodesMadeHookResult ??= this.plan.onNodesRunning?.() ?? null;
+  #startNodesRunningHook(): void {
+    this.#nodesRunningHookResult ??= this.plan.onNodesRunning?.() ?? null;
     // Avoid an unhandled rejection. `#runPlanSteps` awaits the promise and throws its error.
-    this.#nodesMadeHookResult?.catch(() => undefined);
+    this.#nodesRunningHookResult?.catch(() => undefined);
   }
 }

@@ -27,15 +27,13 @@ const killOnStdinCloseScript =
 
 /**
  * Starts a program that listens on a private socket, and waits until it accepts connections.
- * @param options `name` becomes part of the socket folder's name; `failure` is the error text if the program does not
- *   start
  * @throws LabError 'engine/unreachable' with the output of the program
  */
 export async function serveSocket(options: {
+  /** Becomes part of the names of the socket and its folder. */
   readonly name: string;
   readonly command: (socketPath: string) => readonly string[];
   readonly env: Readonly<Record<string, string | undefined>>;
-  /** Milliseconds. */
   readonly timeout: number;
   readonly failure: { readonly message: string; readonly fix: string };
 }): Promise<SocketService> {

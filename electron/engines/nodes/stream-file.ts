@@ -18,12 +18,12 @@ const stallTimeoutMs = 120_000;
  */
 export async function* streamOutput(
   { engine, node }: CopyEndpoint,
-  command: readonly string[],
+  argv: readonly string[],
   signal: AbortSignal,
 ): AsyncGenerator<Uint8Array> {
-  const attached = await engine.attach(node.id, command, { tty: false, bypassesAgent: true, signal });
-  let stderr = '';
-  // Undefined while the command runs, and null if it was lost without an exit code.
+  const attachedProcess = await engine.attach(node.id, argv, { tty: false, bypassesAgent: true, signal });
+  let stderrTail = '';
+  // Null if the command was lost without an exit code.
   let exitCode: number | null | undefined;
   let stallTimer: NodeJS.Timeout | undefined;
   const createStallError = () =>
@@ -32,16 +32,16 @@ export async function* streamOutput(
     highWaterMark: 2 ** 19,
     read: () => {
       stallTimer = setTimeout(() => output.destroy(createStallError()), stallTimeoutMs).unref();
-      attached.resume();
+      attachedProcess.resume();
     },
   });
-  attached.onError((bytes) => (stderr = (stderr + Buffer.from(bytes).toString()).slice(-4000)));
-  attached.onData((bytes) => {
+  attachedProcess.onError((bytes) => (stderrTail = (stderrTail + Buffer.from(bytes).toString()).slice(-4000)));
+  attachedProcess.onData((bytes) => {
     clearTimeout(stallTimer);
     const readerWantsMore = output.push(Buffer.from(bytes));
-    if (!readerWantsMore) attached.pause();
+    if (!readerWantsMore) attachedProcess.pause();
   });
-  attached.onEnd((code) => {
+  attachedProcess.onEnd((code) => {
     clearTimeout(stallTimer);
     exitCode = code;
     output.push(null);
@@ -50,21 +50,22 @@ export async function* streamOutput(
     yield* output;
   } finally {
     clearTimeout(stallTimer);
-    if (exitCode === undefined) await attached.kill();
+    const isStillRunning = exitCode === undefined;
+    if (isStillRunning) await attachedProcess.kill();
   }
   if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
   if (exitCode === null) throw await explainLostCommand(engine, node, 'during the copy');
   if (exitCode !== 0)
-    throw new LabError('command/failed', `The file could not be read on ${node.node}.`, { detail: stderr });
+    throw new LabError('command/failed', `The file could not be read on ${node.node}.`, { detail: stderrTail });
 }
 
 /** Writes a world-readable file in a node. The file appears only once it is complete. @throws LabError */
 export async function streamIntoNode(endpoint: CopyEndpoint, path: string, content: ByteChunks): Promise<void> {
   const copy = await InboundCopy.start(endpoint, { path, name: '.' });
   try {
-    // `F` begins a file with this mode, and each `B` carries its next bytes.
+    // A frame of the type `F` begins a file with this mode, and each frame of the type `B` carries its next bytes.
     await copy.send(encodeCopyFrame('F', 0o644));
-    for await (const bytes of content) await copy.send(encodeCopyFrame('B', 0, bytes));
+    for await (const bytes of content) await copy.send(encodeCopyFrame('B', /* unused mode */ 0, bytes));
     await copy.end();
   } catch (error) {
     await copy.cancel();

@@ -9,8 +9,8 @@
   import { describeLeadership } from './forecast.ts';
 
   /**
-   * The node selector at the top of the Break menu: a row of buttons, or a submenu if the names do not fit. The left
-   * and right arrow keys also change the node.
+   * The node selector at the top of the Break menu, which injects faults: a row of buttons, or a submenu if the names
+   * do not fit. The left and right arrow keys also change the node.
    */
   interface Props {
     breaks: BreakState;
@@ -23,17 +23,17 @@
   const maxInlineChars = 30;
   const findLeaderNote = (node: string) => (lab.liveView === null ? null : describeLeadership(lab.liveView, node));
   const getLabel = (node: string) => [node, findLeaderNote(node) ?? []].flat().join(', ');
-  let isListOpen = $state(false);
-  let trigger = $state<HTMLElement | null>(null);
+  let isSubmenuOpen = $state(false);
+  let submenuTrigger = $state<HTMLElement | null>(null);
 
-  /** Closes the submenu after a choice, because it can cover the faults. */
-  function closeList(): void {
-    isListOpen = false;
-    trigger?.focus();
+  /** Call this after a choice, because the submenu can cover the menu's faults. */
+  function closeSubmenu(): void {
+    isSubmenuOpen = false;
+    submenuTrigger?.focus();
   }
 </script>
 
-{#snippet content(node: string)}
+{#snippet nameWithGlyph(node: string)}
   {#if findLeaderNote(node) !== null}<Glyph kind="leader" size={14} />{/if}{node}
 {/snippet}
 
@@ -48,18 +48,18 @@
         title={getLabel(node)}
         onclick={() => breaks.choose(node)}
       >
-        {@render content(node)}
+        {@render nameWithGlyph(node)}
       </button>
     {/each}
   </div>
 {:else}
-  <DropdownMenu.Sub bind:open={isListOpen}>
+  <DropdownMenu.Sub bind:open={isSubmenuOpen}>
     <DropdownMenu.SubTrigger
-      bind:ref={trigger}
+      bind:ref={submenuTrigger}
       class="menu-button plain"
       aria-label={words.otherNode(getLabel(breaks.node ?? ''))}
     >
-      {@render content(breaks.node ?? '')}<Icon icon={ChevronRight} size={14} />
+      {@render nameWithGlyph(breaks.node ?? '')}<Icon icon={ChevronRight} size={14} />
     </DropdownMenu.SubTrigger>
     <DropdownMenu.Portal>
       <DropdownMenu.SubContent class="menu" sideOffset={4} collisionPadding={8} aria-label={words.node}>
@@ -69,7 +69,7 @@
               class="menu-item"
               value={node}
               closeOnSelect={false}
-              onSelect={closeList}
+              onSelect={closeSubmenu}
               aria-label={getLabel(node)}
             >
               <span class:chosen={node === breaks.node}>{node}</span><span class="dim t12 note">

@@ -10,6 +10,7 @@ export type FieldTone = 'lead' | 'plain' | 'warn' | 'off';
 export interface CardRole {
   /** The id of the database. */
   readonly id: string;
+  /** The short name of the database. */
   readonly short: string;
   readonly kind: ReplicaKind;
   readonly votes: boolean;
@@ -49,8 +50,10 @@ export function formatReplicaRole(replica: Replica, database: DatabaseView): str
   const replicationStatus = getReplicationStatus(replica, database);
   if (replicationStatus?.state === 'outOfSync') return labWords.sync.notInSync;
   if (responds && replica.sync?.paused === true) return labWords.sync.replayPaused;
-  const word = responds ? (replica.role ?? replicaKindLabels[replica.kind]) : replicaKindLabels[replica.kind];
-  return replicationStatus?.state === 'behind' ? labWords.sync.behindBy(word, replica.sync?.behind ?? 0) : word;
+  const roleLabel = responds ? (replica.role ?? replicaKindLabels[replica.kind]) : replicaKindLabels[replica.kind];
+  return replicationStatus?.state === 'behind'
+    ? labWords.sync.behindBy(roleLabel, replica.sync?.behind ?? 0)
+    : roleLabel;
 }
 
 /** Returns the glyph for a role. A leader without a vote gets the square `active` glyph. */
@@ -58,39 +61,36 @@ export function getRoleGlyph(role: Pick<CardRole, 'kind' | 'votes'>): ReplicaKin
   return role.kind === 'leader' && !role.votes ? 'active' : role.kind;
 }
 
-/**
- * Builds the role that a node's card shows for one database.
- * @param disagrees whether the replica reports a different leader than the others
- */
+/** Builds the role that a node's card shows for one database. */
 export function buildCardRole(
   node: NodeView,
   database: DatabaseView,
   replica: Replica | undefined,
-  disagrees: boolean,
+  disagreesOnLeader: boolean,
 ): CardRole {
   const kind = replica?.kind ?? (node.state === 'running' ? 'none' : 'gone');
-  const word = replica === undefined ? replicaKindLabels[kind] : formatReplicaRole(replica, database);
+  const roleLabel = replica === undefined ? replicaKindLabels[kind] : formatReplicaRole(replica, database);
   const replicationStatus = replica === undefined ? null : getReplicationStatus(replica, database);
   const isOutOfSync = replicationStatus?.state === 'outOfSync';
-  const isOff = ['unknown', 'gone', 'stopped', 'none'].includes(kind);
-  const needsAttention = kind === 'candidate' || disagrees || isOutOfSync;
+  const isInactive = ['unknown', 'gone', 'stopped', 'none'].includes(kind);
+  const needsAttention = kind === 'candidate' || disagreesOnLeader || isOutOfSync;
   let tone: FieldTone = 'plain';
-  if (isOff) tone = 'off';
+  if (isInactive) tone = 'off';
   else if (needsAttention) tone = 'warn';
   else if (kind === 'leader' || kind === 'active') tone = 'lead';
   const termName = database.traits.words.term;
   const termSuffix =
-    replica === undefined || isOff || replica.term === null ? '' : `, ${termName} ${String(replica.term)}`;
+    replica === undefined || isInactive || replica.term === null ? '' : `, ${termName} ${String(replica.term)}`;
   const reasonSuffix = isOutOfSync ? `: ${replicationStatus.why}` : '';
   return {
     id: database.id,
     short: database.short,
     kind,
     votes: replica?.votes !== false,
-    word,
+    word: roleLabel,
     tone,
-    label: `${database.short} on ${node.name}: ${word}${termSuffix}${reasonSuffix}`,
-    accessibleName: `${database.short} ${word} on ${node.name}${termSuffix}${reasonSuffix}`,
+    label: `${database.short} on ${node.name}: ${roleLabel}${termSuffix}${reasonSuffix}`,
+    accessibleName: `${database.short} ${roleLabel} on ${node.name}${termSuffix}${reasonSuffix}`,
   };
 }
 

@@ -32,9 +32,9 @@
     const request = {
       id: capture.id,
       from: firstRowIndex,
-      count: Math.min(rowsPerPage, capture.packets - firstRowIndex),
+      count: Math.min(rowsPerPage, packetCount - firstRowIndex),
     };
-    const total = capture.packets;
+    const total = packetCount;
     if (request.count > 0)
       page.submit(async () => ({ rows: await lab.client.call('capture.packets', request), total }));
   });
@@ -47,10 +47,10 @@
 
 {#if page.error !== null}<p class="error c-danger">{page.error}</p>{/if}
 <FollowEnd
-  name={words.views.packets}
-  bind:follows={isFollowingEnd}
-  bind:top={scrollTopPx}
-  bind:height={viewportHeightPx}
+  label={words.views.packets}
+  bind:isFollowing={isFollowingEnd}
+  bind:scrollOffset={scrollTopPx}
+  bind:visibleHeight={viewportHeightPx}
 >
   <div
     role="table"

@@ -9,7 +9,7 @@
   let { incident }: Props = $props();
 </script>
 
-<!-- The folded incident card as a single line on the canvas, used when there is no column of cards beside it. -->
+<!-- The incident, folded into a single line on the canvas. It is used when the lab screen has no side column. -->
 <section data-region="incident" aria-label={labWords.incident.name}><IncidentHead {incident} isSingleLine /></section>
 
 <style>

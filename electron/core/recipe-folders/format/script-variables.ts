@@ -7,11 +7,10 @@ import { sanitiseInput } from '../../../../shared/text/printable.ts';
 import { variablesByScriptKind } from './variables.ts';
 
 /**
- * Maps a phase to the phase that always runs before it in the same run. The later phase gets the values that the
- * earlier one has saved. `bootstrap` does not precede `join` here, because it does not run when a node is added to an
- * existing lab.
+ * Maps a life-cycle phase to the phase that always runs before it in the same run, and whose saved values it gets.
+ * `bootstrap` does not precede `join` here, because it does not run when a node is added to an existing lab.
  */
-const precedingPhase: Readonly<Record<string, 'prepare' | 'leave'>> = {
+const precedingPhases: Readonly<Record<string, 'prepare' | 'leave'>> = {
   bootstrap: 'prepare',
   join: 'prepare',
   forget: 'leave',
@@ -21,25 +20,25 @@ const listSavedVariables = (steps: readonly FileStep[]) => steps.flatMap(({ save
 
 /**
  * Lists the variables that a recipe's script gets: Quorate's own, the settings, and the values that earlier steps have
- * stored with `save`. A step belongs to one list: that of an action, of a life-cycle phase such as `join`, or of an
- * operation such as `upgrade`.
- * @returns `all` variables, and as `texts` those among them that can hold arbitrary text
+ * stored with `save`. A step belongs to an action, to a life-cycle phase such as `join`, or to an operation such as
+ * `upgrade`.
  */
 export function listScriptVariables(
   { path, kind }: RecipeScript,
   recipe: RecipeFile,
 ): { readonly all: readonly string[]; readonly texts: readonly string[] } {
-  const action = recipe.actions.find(({ id }) => path[0] === 'actions' && id === path[1]);
-  const phase = lifecyclePhases.find((one) => one === path[0]);
-  const earlierPhase = precedingPhase[phase ?? ''];
-  const operation = listOperationSteps(recipe).find((one) => one.path[0] === path[0] && one.path[1] === path[1]);
+  const [topLevelKey, nestedKey] = path;
+  const action = recipe.actions.find(({ id }) => topLevelKey === 'actions' && id === nestedKey);
+  const phase = lifecyclePhases.find((one) => one === topLevelKey);
+  const earlierPhase = precedingPhases[phase ?? ''];
+  const operation = listOperationSteps(recipe).find((one) => one.path[0] === topLevelKey && one.path[1] === nestedKey);
   const steps = action?.steps ?? operation?.steps ?? (phase === undefined ? [] : recipe[phase]);
-  // The path of a step's script ends in the step's index and `run`, e.g. `['join', 0, 'run']`. For any other script,
-  // `steps` is empty.
+  // `path` locates the script in `recipe.yaml`. For a step, it ends in the step's index and `run`, e.g.
+  // `['join', 0, 'run']`. For any other script, `steps` is empty.
   const stepIndex = Number(path.at(-2));
   // A check runs before all other steps, even those of the preceding phase.
   const isCheck = steps[stepIndex]?.check === true;
-  const saved = listSavedVariables([
+  const savedVariables = listSavedVariables([
     ...(earlierPhase === undefined || isCheck ? [] : recipe[earlierPhase]),
     ...steps.slice(0, stepIndex),
   ]);
@@ -47,11 +46,16 @@ export function listScriptVariables(
   // The steps of changes that can lose data also get `$force`, the user's consent to that loss.
   const getsForce =
     phase === 'leave' ||
-    (path[0] === 'upgrade' && kind === 'step') ||
+    (topLevelKey === 'upgrade' && kind === 'step') ||
     (action !== undefined && getActionEffect(recipe, action) !== 'none');
   return {
-    all: [...variablesByScriptKind[kind], ...settings.map(({ key }) => key), ...saved, ...(getsForce ? ['force'] : [])],
-    texts: [...settings.flatMap(({ key, type }) => (type === 'text' ? key : [])), ...saved],
+    all: [
+      ...variablesByScriptKind[kind],
+      ...settings.map(({ key }) => key),
+      ...savedVariables,
+      ...(getsForce ? ['force'] : []),
+    ],
+    texts: [...settings.flatMap(({ key, type }) => (type === 'text' ? key : [])), ...savedVariables],
   };
 }
 
@@ -60,7 +64,7 @@ export function listScriptVariables(
  * - It reads a variable that it neither gets nor sets.
  * - It evaluates a tainted variable as arithmetic, which can run commands. A variable is tainted if it can hold
  *   arbitrary text.
- * @param outline what parsing has found in the script; `uses` are its reads of variables
+ * @param outline the commands and variables that parsing has found in the script
  */
 export function checkScriptVariables(
   script: RecipeScript,
@@ -75,14 +79,15 @@ export function checkScriptVariables(
   const reported = new Set<string>();
   for (const { text: name, at, allowsUnset, isArithmetic } of outline.variableUses) {
     if (isArithmetic && tainted.has(name)) findings.refuse(script.path, arithmeticFinding(name), at);
-    // `allowsUnset` means that the use allows for an unset variable, as in `${name:-default}`.
+    // E.g. `${name:-default}` allows the variable to be unset.
     if (allowsUnset || availableVariables.includes(name) || outline.assignedVariables.has(name) || reported.has(name))
       continue;
     reported.add(name);
     const isLowerCaseName = /^[a-z]/.test(name);
     if (isLowerCaseName) {
       const severity = sourcesOtherCode ? 'warn' : 'refuse';
-      if (findings.wasRead(['settings']))
+      const areSettingsKnown = findings.wasRead(['settings']);
+      if (areSettingsKnown)
         findings[severity](script.path, unknownVariableFinding(name, availableVariables, recipe), at);
       continue;
     }
@@ -111,7 +116,7 @@ const arithmeticFinding = (name: string): FindingText => [
 ];
 
 /** Builds the error for a variable that a script does not get, with the most helpful fix. */
-function unknownVariableFinding(name: string, known: readonly string[], recipe: RecipeFile): FindingText {
+function unknownVariableFinding(name: string, availableVariables: readonly string[], recipe: RecipeFile): FindingText {
   const message = `This script has no variable \`$${sanitiseInput(name)}\`.`;
   const steps = [
     ...lifecyclePhases.flatMap((phase) => recipe[phase]),
@@ -123,18 +128,18 @@ function unknownVariableFinding(name: string, known: readonly string[], recipe: 
       'A saved value only reaches the later steps of the same run. Add a step before this one that reads it from a node and saves it.',
     ];
   if (Object.values(variablesByScriptKind).some((names: readonly string[]) => names.includes(name)))
-    return [message, `Only other kinds of script get it. This one gets: ${known.join(', ')}.`];
+    return [message, `Only other kinds of script get it. This one gets: ${availableVariables.join(', ')}.`];
   // Make no suggestion for short names, since any two of them look similar.
   const suggestion =
     name.length > 3
       ? didYouMean(
           name,
-          known.filter((one) => one.length > 2),
+          availableVariables.filter((one) => one.length > 2),
         )
       : null;
   if (suggestion !== null) return [message, `Did you mean \`$${suggestion}\`?`];
   return [
     message,
-    `If the \`$\` is for another program, write \`\\$\`. If the image sets it, write \`\${${sanitiseInput(name)}:?}\`. Quorate sets: ${known.join(', ')}.`,
+    `If the \`$\` is for another program, write \`\\$\`. If the image sets it, write \`\${${sanitiseInput(name)}:?}\`. Quorate sets: ${availableVariables.join(', ')}.`,
   ];
 }

@@ -3,10 +3,11 @@ const clientVariables = [...nodeVariables, 'addresses', 'members'] as const;
 
 /**
  * The environment variables that Quorate sets for each kind of script in a `recipe.yaml`. All scripts also get the
- * recipe's settings. Steps also get the values that earlier steps have saved, and the settings of their action.
+ * recipe's settings. Steps also get the values that earlier steps have saved, and the settings of their action. The
+ * comments name the keys of `recipe.yaml` whose scripts are of each kind.
  */
 export const variablesByScriptKind = {
-  /** For services, the scripts of a database and the canary's `digest`, which get only the node's own environment. */
+  /** For services, the scripts of a database, and `canary.digest`. */
   node: nodeVariables,
   /** For steps, and the `run` script of a test. */
   step: [...clientVariables, 'leader', 'leaderAddress'],
@@ -17,13 +18,15 @@ export const variablesByScriptKind = {
   discard: [...nodeVariables, 'work'],
   /** For `recoverQuorum.log.lastWrite`. */
   file: [...clientVariables, 'file', 'loadId'],
-  /** For the canary's `prepare` and `list`. They get no `leader`, because a client has to find the leader by itself. */
+  /**
+   * For `canary.prepare` and `canary.list`. They get no `leader`, because a client has to find the leader by itself.
+   */
   client: clientVariables,
-  /** For the canary's `remove`. */
+  /** For `canary.remove`. `drill` is the name of a series of writes. */
   series: [...clientVariables, 'drill'],
-  /** For the canary's `write` and `has`. */
+  /** For `canary.write` and `canary.has`. `n` is the number of the write. */
   write: [...clientVariables, 'drill', 'n'],
-  /** For the canary's `probe` and `probeFollower`. */
+  /** For `canary.probe` and `canary.probeFollower`. */
   probe: [...clientVariables, 'server'],
 } as const;
 

@@ -9,11 +9,11 @@ import { scriptCommand } from '../run-script.ts';
 import { findMainDatabaseView } from './members.ts';
 
 /**
- * Returns a function that gives the recipe's `holdWrites` and `releaseWrites` scripts as commands for a node, or
- * undefined if the recipe has none.
+ * A *hold* keeps an old primary from acknowledging writes. Returns a function that builds the commands which begin and
+ * end a hold on a node. Undefined if the recipe lacks the scripts `holdWrites` and `releaseWrites`.
  */
-export function getWriteHold(file: RecipeFile): ManualFailover['holdWrites'] {
-  const { holdWrites, releaseWrites, user } = getMainDatabase(file);
+export function getWriteHold(recipeFile: RecipeFile): ManualFailover['holdWrites'] {
+  const { holdWrites, releaseWrites, user } = getMainDatabase(recipeFile);
   if (holdWrites === null || releaseWrites === null) return undefined;
   return (node) => ({
     hold: [scriptCommand(node, holdWrites, user)],
@@ -25,21 +25,28 @@ export function getWriteHold(file: RecipeFile): ManualFailover['holdWrites'] {
  * Whether the recipe has manual failover but cannot stop the old primary from accepting writes. A recipe with a
  * failover manager needs no such hold, since the manager demotes the old primary.
  */
-export const isWriteHoldMissing = (file: RecipeFile): boolean =>
-  getMainDatabase(file).promote !== null && getWriteHold(file) === undefined;
+export function isWriteHoldMissing(recipeFile: RecipeFile): boolean {
+  const hasManualFailover = getMainDatabase(recipeFile).promote !== null;
+  return hasManualFailover && getWriteHold(recipeFile) === undefined;
+}
 
 /** The caution shown before an old primary whose writes cannot be held is made to follow the new one. */
 export const formatStopClientsCaution = (node: string): string =>
   `Stop all clients first. The recipe has no \`holdWrites\`, so a write that reaches ${node} after the comparison is erased.`;
 
 /**
- * Wraps the steps that compare and erase the replica of an old primary in a hold on its writes, so that no write
- * arrives between the comparison and the erasure.
+ * Holds the writes of an old primary during the steps that compare and erase its replica, so that no write arrives
+ * between the comparison and the erasure.
  */
-export function withWritesHeld(file: RecipeFile, request: ActionRequest, steps: readonly Step[]): readonly Step[] {
+export function withWritesHeld(
+  recipeFile: RecipeFile,
+  request: ActionRequest,
+  steps: readonly Step[],
+): readonly Step[] {
   const node = request.node ?? '';
-  const replica = findReplica(findMainDatabaseView(file, requireView(request)), node);
-  const commands = replica?.answers === true && replica.leads === true ? getWriteHold(file)?.(node) : undefined;
+  const replica = findReplica(findMainDatabaseView(recipeFile, requireView(request)), node);
+  const acceptsWrites = replica?.answers === true && replica.leads === true;
+  const commands = acceptsWrites ? getWriteHold(recipeFile)?.(node) : undefined;
   if (commands === undefined) return steps;
   const { hold, release } = commands;
   return [

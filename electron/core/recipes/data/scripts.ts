@@ -93,6 +93,7 @@ function buildPreamble(scripts: DataScripts, server: DataServer, { script, input
   const setArguments = input === undefined ? [] : [`set -- ${input}`];
   const declareFile = `export file=${getScriptFilePath(server, script)}; mkdir "\${file%/*}"`;
   if (script === 'save') return [declareFile];
+  // `accepts` lists optional features, such as archives or several files.
   const acceptsOnlyOneFile = scripts.accepts.length === 0;
   const needsFile = acceptsOnlyOneFile || readsVariable(scripts[script] ?? '', 'file');
   return needsFile ? [...setArguments, `${declareFile}; cp -r "$1" "$file"`] : setArguments;

@@ -21,8 +21,8 @@ export interface GuardRequest {
   readonly comparer: ReplicaComparer | undefined;
   readonly consent: LossConsent;
   /**
-   * A sentence that says how to keep the writes, if the recipe has better advice than the guard. A function gets the
-   * changes that would lose data.
+   * A sentence that says how to save the writes, if the recipe has better advice than the guard. It can also be a
+   * function that builds the sentence from the changes that would lose data.
    */
   readonly advice?: string | ((lossyChanges: readonly GuardedChange[]) => string | null);
 }
@@ -34,14 +34,14 @@ export const fallbackComparer: ReplicaComparer = {
 };
 
 /**
- * The guard: the single check for lost writes that runs before anything changes a primary, or erases or replaces a
+ * The guard: the single check for lost writes. It runs before anything changes a primary, or erases or replaces a
  * replica (docs/headline.md).
- * @returns the sentences about what is lost by force, or null if nothing is
+ * @returns sentences about what the user has agreed to lose, or null if nothing is lost
  * @throws LabError 'input/invalid' if something would be lost without consent
  */
 export async function runGuard(
   operator: Operator,
-  { changes, comparer, consent, advice: instead }: GuardRequest,
+  { changes, comparer, consent, advice: recipeAdvice }: GuardRequest,
 ): Promise<string | null> {
   const losses: DataLoss[] = [];
   const lossyChanges: GuardedChange[] = [];
@@ -50,7 +50,7 @@ export async function runGuard(
     losses.push(...changeLosses);
     if (changeLosses.length > 0) lossyChanges.push(change);
   }
-  const advice = typeof instead === 'function' ? instead(lossyChanges) : instead;
+  const advice = typeof recipeAdvice === 'function' ? recipeAdvice(lossyChanges) : recipeAdvice;
   return acceptLosses(losses, consent, advice ?? null);
 }
 
@@ -68,19 +68,19 @@ export function guardSteps(
 }
 
 /**
- * Returns the title of the guard step. If a change promotes or keeps a replica, the title says that this replica is
- * checked for every write. Otherwise the title names the nodes whose data is at risk.
+ * Returns the title of the guard step. It names the successor, which is the node that is promoted or whose data
+ * replaces another's. If no change has a successor, it names the nodes whose data is at risk.
  */
 function buildStepTitle(changes: readonly GuardedChange[]): string {
-  // The nodes that must have every write. Undefined stands for a candidate that has not been chosen yet.
-  const candidates = changes.flatMap((change) => {
+  // Undefined stands for a successor that has not been chosen yet.
+  const successors = changes.flatMap((change) => {
     if (change.does === 'promote') return [change.candidate];
     return change.does === 'replace' ? [change.survivor] : [];
   });
-  const [firstCandidate, secondCandidate] = new Set(candidates);
-  const isOneKnownCandidate = firstCandidate !== undefined && secondCandidate === undefined;
-  const subject = isOneKnownCandidate ? firstCandidate : 'each successor';
-  if (candidates.length > 0) return `Check that ${subject} has every write`;
+  const [firstSuccessor, secondSuccessor] = new Set(successors);
+  const hasOneKnownSuccessor = firstSuccessor !== undefined && secondSuccessor === undefined;
+  const subject = hasOneKnownSuccessor ? firstSuccessor : 'each successor';
+  if (successors.length > 0) return `Check that ${subject} has every write`;
   const affectedNodes = new Set(changes.flatMap((change) => ('node' in change ? change.node : [])));
   return `Check what only ${formatList([...affectedNodes])} has`;
 }
@@ -88,7 +88,7 @@ function buildStepTitle(changes: readonly GuardedChange[]): string {
 /** Turns the result of an optional method of the comparer into a list of one loss or none. */
 const toLossList = (loss: DataLoss | null | undefined): readonly DataLoss[] => (loss == null ? [] : [loss]);
 
-/** Returns the data that one change would lose, by running the check for its kind (`does`). */
+/** Returns the data that one change would lose. */
 async function findLosses(
   operator: Operator,
   change: GuardedChange,
@@ -101,7 +101,7 @@ async function findLosses(
       return findEraseLosses(operator, change, comparer);
     case 'start':
       return findStartLosses(operator, change, comparer);
-    // The cut links of a node are healed, so a failover manager could promote that node.
+    // This change heals the cut links of a node, after which a failover manager could promote that node.
     case 'reunite':
       return findTakeoverLosses(operator, change, comparer);
     case 'stop':

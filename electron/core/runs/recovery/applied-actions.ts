@@ -4,12 +4,12 @@ import type { Engine } from '../../../engines/engine.ts';
 import { readNewestNodeRecord, writeNodeRecord } from './node-records.ts';
 
 /**
- * The file on each node that records the actions which `quorate apply` has run in addition to those in the lab's
- * labels. Snapshots include the file, so it is still correct after a restore.
+ * The file on each node that lists the actions which `quorate apply` has run. The follow-ups of the deploy are not in
+ * it, but in the lab's labels. Snapshots include the file, so it is still correct after a restore.
  */
-const path = '/var/lib/quorate/applied.json';
+const recordPath = '/var/lib/quorate/applied.json';
 
-const schema = v.object({
+const recordSchema = v.object({
   seq: v.pipe(v.number(), v.integer()),
   actions: v.array(v.object({ do: v.string(), on: v.exactOptional(v.string()), with: settingsInput })),
   interrupted: v.exactOptional(v.literal(true)),
@@ -20,24 +20,29 @@ export interface AppliedActions {
   /** A sequence number that increases with each change. */
   readonly seq: number;
   readonly actions: readonly NextAction[];
-  /** Set if the action that follows `actions` was started but did not finish. */
+  /** Set if one more action was started after those in `actions`, but did not finish. */
   readonly interrupted?: true;
 }
 
 /** Reads the newest record from the lab's nodes. Returns an empty record if none has one. */
 export async function readAppliedActions(
   engine: Pick<Engine, 'list' | 'copyFrom'>,
-  lab: string,
+  labName: string,
 ): Promise<AppliedActions> {
-  return (await readNewestNodeRecord(engine, await engine.list(lab), path, schema)) ?? { seq: 0, actions: [] };
+  return (
+    (await readNewestNodeRecord(engine, await engine.list(labName), recordPath, recordSchema)) ?? {
+      seq: 0,
+      actions: [],
+    }
+  );
 }
 
 /** Writes the record to every node of the lab. @throws LabError if no node can store it */
 export const writeAppliedActions = (
   engine: Pick<Engine, 'list' | 'copyInto'>,
-  lab: string,
+  labName: string,
   applied: AppliedActions,
-): Promise<void> => writeNodeRecord(engine, lab, path, applied);
+): Promise<void> => writeNodeRecord(engine, labName, recordPath, applied);
 
 /**
  * Reads the record before a run creates containers. New containers start without it, and the nodes that have it may
@@ -46,8 +51,9 @@ export const writeAppliedActions = (
  */
 export async function preserveAppliedActions(
   engine: Pick<Engine, 'list' | 'copyFrom' | 'copyInto'>,
-  lab: string,
+  labName: string,
 ): Promise<() => Promise<void>> {
-  const applied = await readAppliedActions(engine, lab);
-  return () => (applied.seq === 0 ? Promise.resolve() : writeAppliedActions(engine, lab, applied));
+  const applied = await readAppliedActions(engine, labName);
+  const isRecordEmpty = applied.seq === 0;
+  return () => (isRecordEmpty ? Promise.resolve() : writeAppliedActions(engine, labName, applied));
 }

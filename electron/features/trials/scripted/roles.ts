@@ -18,11 +18,11 @@ export class LabRoles {
   /** The leader. Null if there is none, or the database is leaderless. */
   readonly leader: string | null;
   /**
-   * The followers, beginning with those that can succeed the leader, and then the other nodes on which any database
-   * works.
+   * The followers. Those that can succeed the leader come first, then the other nodes that have a working replica of
+   * any database.
    */
   readonly followers: readonly string[];
-  readonly #successors: readonly string[];
+  readonly #nodesFitToLead: readonly string[];
   readonly #workingNodesByDatabase: readonly (readonly string[])[];
 
   constructor(
@@ -34,13 +34,13 @@ export class LabRoles {
     if (database === undefined) throw new LabError('internal', `${view.name} has no database ${id}.`);
     this.database = database;
     this.leader = leaderless ? null : getTally(database).leader;
-    this.#successors = hasVotes(database) ? listWorkingNodes(database) : listFailoverReadyNodes(database);
+    this.#nodesFitToLead = hasVotes(database) ? listWorkingNodes(database) : listFailoverReadyNodes(database);
     this.#workingNodesByDatabase = view.databases.map(listWorkingNodes);
-    const others = view.nodes
+    const workingNonLeaders = view.nodes
       .filter(({ state, cut }) => state === 'running' && !cut)
       .map(({ name }) => name)
       .filter((name) => name !== this.leader && this.#workingNodesByDatabase.some((nodes) => nodes.includes(name)));
-    this.followers = [...new Set([...listRankedFollowers(view, database), ...others])];
+    this.followers = [...new Set([...listRankedFollowers(view, database), ...workingNonLeaders])];
   }
 
   /**
@@ -52,8 +52,8 @@ export class LabRoles {
     const encodeRole = (node: string) =>
       [
         node === this.leader,
-        this.#successors.includes(node),
-        ...this.#workingNodesByDatabase.map((workingSet) => workingSet.includes(node)),
+        this.#nodesFitToLead.includes(node),
+        ...this.#workingNodesByDatabase.map((workingNodes) => workingNodes.includes(node)),
       ]
         .map(Number)
         .join('');
@@ -65,7 +65,10 @@ export class LabRoles {
     return node === this.leader ? `${node} (${this.database.traits.words.leader})` : node;
   }
 
-  /** Returns the leader, or one follower. @throws LabError 'input/invalid' if there is none, or several lead */
+  /**
+   * Returns the leader, or one follower.
+   * @throws LabError 'input/invalid' if there is none, or if several nodes lead
+   */
   pick(role: 'leader' | 'follower'): string {
     return resolveNode(this.view, role, { database: this.database.id }).node;
   }

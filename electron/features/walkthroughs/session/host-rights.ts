@@ -3,21 +3,21 @@ import { getWalkthroughRights, type ExistingLab } from '../../../../shared/walkt
 import type { WalkthroughFile } from '../../../../shared/walkthrough/walkthrough.ts';
 
 /**
- * The marker that the user has confirmed a walkthrough's host rights, i.e. the privileges that its labs get on the host
- * machine. The marker is stored in the list of check conditions that the user has confirmed. Its text cannot be
- * mistaken for a condition.
+ * A walkthrough's *host rights* are the privileges that its labs get on the host machine. Once the user has confirmed
+ * them, this text is added to the list of confirmations. The other entries of that list are conditions of checks, for
+ * which this text cannot be mistaken.
  */
 export const hostRightsMark = '(rights over the host)';
 
-const listHostRights = ({ shipped, labs = [] }: WalkthroughFile, existing: ExistingLab | null = null) =>
-  shipped ? [] : getWalkthroughRights(labs, existing).overHost;
+const listHostRights = ({ shipped, labs = [] }: WalkthroughFile, existingLab: ExistingLab | null = null) =>
+  shipped ? [] : getWalkthroughRights(labs, existingLab).overHost;
 
 /**
- * Refuses a walkthrough that is not shipped with Quorate and whose labs would get privileges on the host machine.
- * @throws LabError 'input/invalid' with those privileges as its detail
+ * Refuses a walkthrough that has host rights, unless it is shipped with Quorate.
+ * @throws LabError 'input/invalid' with those rights as its detail
  */
-export function refuseHostRights(file: WalkthroughFile, existing: ExistingLab | null): void {
-  const rights = listHostRights(file, existing);
+export function refuseHostRights(file: WalkthroughFile, existingLab: ExistingLab | null): void {
+  const rights = listHostRights(file, existingLab);
   if (rights.length === 0) return;
   throw new LabError('input/invalid', 'This walkthrough gets rights over this machine.', {
     field: 'hostRights',
@@ -27,11 +27,11 @@ export function refuseHostRights(file: WalkthroughFile, existing: ExistingLab | 
 }
 
 /**
- * Returns the file unchanged, or as invalid if it needs privileges on the host that the user has not confirmed. That
- * happens if it is edited after the confirmation.
+ * Returns the file unchanged, or marked as invalid if it needs host rights that the user has not confirmed. That
+ * happens if the file is edited after the user has opened it.
  */
-export function enforceConfirmedRights(file: WalkthroughFile, confirmed: readonly string[]): WalkthroughFile {
-  if (confirmed.includes(hostRightsMark) || listHostRights(file).length === 0) return file;
+export function enforceConfirmedRights(file: WalkthroughFile, confirmations: readonly string[]): WalkthroughFile {
+  if (confirmations.includes(hostRightsMark) || listHostRights(file).length === 0) return file;
   const message = 'It asks for rights over this machine that were not confirmed.';
   return { ...file, walkthrough: null, problems: [{ line: 1, column: 1, message, fix: 'Open the file again.' }] };
 }

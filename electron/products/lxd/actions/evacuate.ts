@@ -10,28 +10,39 @@ const findMemberStatus = (view: LabView | null, node: string): string | null =>
   view === null ? null : (withMembersNamedByNode(view).members.find(({ name }) => name === node)?.status ?? null);
 
 /**
- * Returns the actions that evacuate a member for maintenance, i.e. move its instances to other members, and that
- * restore it afterwards. The `--force` of these commands only skips the confirmation prompt.
+ * Returns two actions: one evacuates a member for maintenance, i.e. moves its instances to other members, and one moves
+ * them back. The `--force` of their commands only skips the confirmation prompt.
  */
 export function evacuateActions(dialect: LxdDialect): readonly RecipeAction[] {
   const newerVersionNote = dialect.kind === 'lxd' ? ' From LXD 6.9 on, it hands that over, too.' : '';
-  const createAction = (verb: 'evacuate' | 'restore', title: string, help: string): RecipeAction =>
+  const createAction = (subcommand: 'evacuate' | 'restore', title: string, help: string): RecipeAction =>
     nodeAction({
-      info: { id: verb, title, help, group: 'Members', parameters: [] },
-      hasNothingToDo: (lab) => {
-        const isEvacuated = findMemberStatus(lab.view, lab.node) === 'Evacuated';
-        return verb === 'evacuate' ? isEvacuated : !isEvacuated;
+      info: { id: subcommand, title, help, group: 'Members', parameters: [] },
+      hasNothingToDo: (request) => {
+        const isEvacuated = findMemberStatus(request.view, request.node) === 'Evacuated';
+        return subcommand === 'evacuate' ? isEvacuated : !isEvacuated;
       },
-      plan: (lab) => {
-        const { node } = lab;
-        const targetStatus = verb === 'evacuate' ? 'Evacuated' : 'Online';
-        const excludedNodes = verb === 'evacuate' ? [node] : [];
-        const peer = chooseCommandNode(lab, ...excludedNodes);
+      plan: (request) => {
+        const { node } = request;
+        const targetStatus = subcommand === 'evacuate' ? 'Evacuated' : 'Online';
+        const excludedNodes = subcommand === 'evacuate' ? [node] : [];
+        const commandNode = chooseCommandNode(request, ...excludedNodes);
         return [
           commandsStep(
-            verb,
-            `${verb === 'evacuate' ? 'Evacuate' : 'Restore'} ${node}`,
-            [[lxdClientCommand(dialect, peer, 'cluster', verb, getMemberName(lab.view, node), '--force')]],
+            subcommand,
+            `${subcommand === 'evacuate' ? 'Evacuate' : 'Restore'} ${node}`,
+            [
+              [
+                lxdClientCommand(
+                  dialect,
+                  commandNode,
+                  'cluster',
+                  subcommand,
+                  getMemberName(request.view, node),
+                  '--force',
+                ),
+              ],
+            ],
             { timeout: 180_000 },
           ),
           {
@@ -44,9 +55,9 @@ export function evacuateActions(dialect: LxdDialect): readonly RecipeAction[] {
               findMemberStatus(view, node) === targetStatus
                 ? null
                 : `${node} is ${findMemberStatus(view, node) ?? 'not listed'}`,
-            script: [lxdClientCommand(dialect, peer, 'cluster', 'list')],
+            script: [lxdClientCommand(dialect, commandNode, 'cluster', 'list')],
           },
-          commandsStep('list', 'List the members', [[lxdClientCommand(dialect, peer, 'cluster', 'list')]]),
+          commandsStep('list', 'List the members', [[lxdClientCommand(dialect, commandNode, 'cluster', 'list')]]),
         ];
       },
     });

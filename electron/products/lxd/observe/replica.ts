@@ -7,13 +7,13 @@ import type { RaftNode } from './raft-node.ts';
 import type { RaftMetadata } from './raft-metadata.ts';
 
 /**
- * The state of a server that is not a member any more. `removed`: the node still has its old replica, but Raft does not
- * count it. `leftover`: Raft still counts it.
+ * The state of a server that is not a member any more. `removed`: Raft does not count it, but the node still has its
+ * old replica. `leftover`: Raft still counts it.
  */
 export type FormerMember = 'removed' | 'leftover';
 
 /** The status texts for former members. They are Quorate's own, because LXD has none. */
-const statuses: Readonly<Record<FormerMember, string>> = {
+const formerMemberStatuses: Readonly<Record<FormerMember, string>> = {
   removed: 'was removed from the cluster',
   leftover: 'counts in Raft, but is not a member',
 };
@@ -30,7 +30,7 @@ export interface DqliteReplicaFacts {
   /** Whether the initial poll is still pending. */
   readonly asking: boolean;
   readonly lastAnswerAt: Millis | null;
-  /** The Raft servers that the node itself knows; empty if it is not clustered, null while unknown. */
+  /** The node's own list of Raft servers. Empty if it is not clustered, and null while that is unknown. */
   readonly raft: readonly RaftNode[] | null;
   /** The node's entry in the leader's list of servers, or in its own list if the leader has none for it. */
   readonly self: RaftNode | null;
@@ -38,7 +38,7 @@ export interface DqliteReplicaFacts {
   readonly metadata: RaftMetadata | null;
   /** Only set if the node is a former member. */
   readonly former?: FormerMember;
-  /** Whether LXD has a row for the node although its join is not complete. */
+  /** Whether LXD already lists the node as a member, although its join is not complete. */
   readonly pending: boolean;
   /** Returns the lab node that has this Raft address, or null. */
   readonly nodeAt: (address: string) => string | null;
@@ -60,7 +60,7 @@ export function buildDqliteReplica(facts: DqliteReplicaFacts): Replica {
     node,
     kind: classifyReplica(facts, leads === true),
     role: former ?? (leads === true ? 'leader' : (self?.role ?? null)),
-    status: former === undefined ? null : statuses[former],
+    status: former === undefined ? null : formerMemberStatuses[former],
     leads,
     votes,
     term: self === null ? null : (metadata?.term ?? null),

@@ -33,15 +33,16 @@ export interface RaftLog {
  * @throws RangeError if a file has an unknown format
  */
 export function readRaftLog(files: ReadonlyMap<string, Uint8Array>): RaftLog {
-  // `first` and `second` are the numbers that the pattern captures from the file name.
+  // `firstNumber` and `secondNumber` are what the pattern captures from the file name.
   const listFilesMatching = (pattern: RegExp) =>
     [...files].flatMap(([name, bytes]) => {
-      const [, first, second] = pattern.exec(name) ?? [];
-      return first === undefined ? [] : [{ name, first: Number(first), second: Number(second), data: toBuffer(bytes) }];
+      const [, firstCapture, secondCapture] = pattern.exec(name) ?? [];
+      if (firstCapture === undefined) return [];
+      return [{ name, firstNumber: Number(firstCapture), secondNumber: Number(secondCapture), data: toBuffer(bytes) }];
     });
   const [newestSnapshot] = listFilesMatching(/^snapshot-(\d+)-(\d+)-\d+$/)
     .filter(({ name }) => files.has(`${name}.meta`))
-    .map(({ name, first: term, second: index, data }) => ({ name, term, index, data }))
+    .map(({ name, firstNumber: term, secondNumber: index, data }) => ({ name, term, index, data }))
     .toSorted((a, b) => b.index - a.index);
   const snapshot = newestSnapshot && {
     term: newestSnapshot.term,
@@ -51,27 +52,27 @@ export function readRaftLog(files: ReadonlyMap<string, Uint8Array>): RaftLog {
   };
 
   const entries = new Map<number, RaftLogEntry>();
-  let last = snapshot?.index ?? 0;
-  const closedSegments = listFilesMatching(/^(\d+)-(\d+)$/).toSorted((a, b) => a.first - b.first);
-  for (const { name, first: firstIndex, second: lastIndex, data } of closedSegments) {
+  let lastReadIndex = snapshot?.index ?? 0;
+  const closedSegments = listFilesMatching(/^(\d+)-(\d+)$/).toSorted((a, b) => a.firstNumber - b.firstNumber);
+  for (const { name, firstNumber: firstIndex, secondNumber: lastIndex, data } of closedSegments) {
     const segmentEntries = readSegment(data).slice(0, lastIndex - firstIndex + 1);
     const isTruncated = firstIndex + segmentEntries.length <= lastIndex;
     if (isTruncated) throw new RangeError(`${name} lacks entries`);
     segmentEntries.forEach((entry, position) => entries.set(firstIndex + position, entry));
-    last = lastIndex;
+    lastReadIndex = lastIndex;
   }
-  const openSegments = listFilesMatching(/^open-(\d+)$/).toSorted((a, b) => a.first - b.first);
+  const openSegments = listFilesMatching(/^open-(\d+)$/).toSorted((a, b) => a.firstNumber - b.firstNumber);
   for (const { data } of openSegments)
     for (const entry of readSegment(data)) {
-      last++;
-      entries.set(last, entry);
+      lastReadIndex++;
+      entries.set(lastReadIndex, entry);
     }
-  return { snapshot: snapshot ?? null, entries, last: Math.max(last, snapshot?.index ?? 0) };
+  return { snapshot: snapshot ?? null, entries, last: Math.max(lastReadIndex, snapshot?.index ?? 0) };
 }
 
 /**
- * Returns the term of the entry at this index, or undefined if the log does not have the entry or has compacted it into
- * its snapshot.
+ * Returns the term of the entry at this index. Undefined if the log does not have the entry, or if the snapshot has
+ * replaced it. Of the entries in a snapshot, only the last one has a known term.
  */
 export const findEntryTerm = ({ entries, snapshot }: RaftLog, index: number): number | undefined =>
   entries.get(index)?.term ?? (index === snapshot?.index ? snapshot.term : undefined);
@@ -83,7 +84,8 @@ export const findEntryTerm = ({ entries, snapshot }: RaftLog, index: number): nu
 export function haveSameLogPrefix(a: RaftLog, b: RaftLog, index: number): boolean {
   if (index > a.last || index > b.last) return false;
   const [termA, termB] = [findEntryTerm(a, index), findEntryTerm(b, index)];
-  return termA === undefined || termB === undefined || termA === termB;
+  const isCompacted = termA === undefined || termB === undefined;
+  return isCompacted || termA === termB;
 }
 
 /**
@@ -99,8 +101,9 @@ export function listVotersAtIndex({ entries, snapshot }: RaftLog, index: number)
 }
 
 /**
- * Parses a Raft configuration and returns the addresses of its voters. The format is a version (1 byte) and the number
- * of servers (8). For each server follow its ID (8), its address, which ends with a zero byte, and its role (1).
+ * Parses a Raft configuration and returns the addresses of its voters. It starts with a version (1 byte) and the number
+ * of servers (8 bytes). Each server then has an ID (8 bytes), an address that ends with a zero byte, and a role (1
+ * byte).
  */
 function readVoters(data: Buffer): readonly string[] {
   const serverCount = Number(data.readBigUInt64LE(1));
@@ -128,11 +131,11 @@ function readSegment(data: Buffer): readonly RaftLogEntry[] {
   const entries: RaftLogEntry[] = [];
   let offset = 8;
   while (offset + batchHeaderBytes <= data.length) {
-    const count = Number(data.readBigUInt64LE(offset + 8));
+    const entryCount = Number(data.readBigUInt64LE(offset + 8));
     // The unused rest of an open segment is zeros.
-    if (count === 0) break;
+    if (entryCount === 0) break;
     const headersStart = offset + batchHeaderBytes;
-    const headersEnd = headersStart + entryHeaderBytes * count;
+    const headersEnd = headersStart + entryHeaderBytes * entryCount;
     let dataOffset = headersEnd;
     for (let headerOffset = headersStart; headerOffset < headersEnd; headerOffset += entryHeaderBytes) {
       const size = data.readUInt32LE(headerOffset + 12);

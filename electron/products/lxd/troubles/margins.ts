@@ -10,17 +10,17 @@ import type { LxdDialect } from '../dialect.ts';
 import { buildLxdFaultScripts } from './fault-scripts.ts';
 
 /**
- * Returns the troubles that test the headline of an LXD or Incus cluster in states where a running member may or may
- * not still vote. Nodes are called by their roles before the fault: `leader`, `follower` and `other` (the second
- * follower). `stage` causes the fault, and `margin` says which nodes the cluster can then still lose. `warning` is the
- * expected warning, and `allowedWarnings` lists others that are allowed.
+ * Returns the troubles that test the headline of an LXD or Incus cluster, in states where a running member may or may
+ * not still vote. Each one gives the steps that cause the fault (`stage`), and which nodes the cluster can then still
+ * lose (`margin`). Nodes are called by their roles before the fault: `leader`, `follower`, and `other` for the second
+ * follower.
  */
 export function lxdMarginTroubles(dialect: LxdDialect): readonly Trouble[] {
   const scripts = buildLxdFaultScripts(dialect);
-  const killDaemon = `pkill -KILL -x ${dialect.daemon}`;
-  // Makes the members that match the SQL condition look outdated. Any other member then waits for them when it
-  // restarts.
-  const outdate = (sqlCondition: string): FaultStep => ({ on: 'leader', run: scripts.outdated(sqlCondition) });
+  const killDaemonScript = `pkill -KILL -x ${dialect.daemon}`;
+  // Makes the members that match the SQL condition look as if they ran an older version. When any other member
+  // restarts, it waits for their upgrade.
+  const markOutdatedStep = (sqlCondition: string): FaultStep => ({ on: 'leader', run: scripts.outdated(sqlCondition) });
   const needsLeaderAndOther = dependsOnNodes('leader', 'other');
   return [
     marginTrouble({
@@ -33,7 +33,7 @@ export function lxdMarginTroubles(dialect: LxdDialect): readonly Trouble[] {
     marginTrouble({
       name: 'upgrade-waits',
       title: 'An upgraded member waits for the others',
-      stage: [outdate("name != '$follower'"), { on: 'follower', run: killDaemon }],
+      stage: [markOutdatedStep("name != '$follower'"), { on: 'follower', run: killDaemonScript }],
       margin: survivesAnyNode,
       warning: 'replica/blocked',
     }),
@@ -42,9 +42,9 @@ export function lxdMarginTroubles(dialect: LxdDialect): readonly Trouble[] {
       title: 'The upgraded members all wait for a stopped one',
       stage: [
         { on: 'follower', act: 'kill' },
-        outdate("name = '$follower'"),
-        { on: 'leader', run: killDaemon },
-        { on: 'other', run: killDaemon },
+        markOutdatedStep("name = '$follower'"),
+        { on: 'leader', run: killDaemonScript },
+        { on: 'other', run: killDaemonScript },
       ],
       margin: expectsOutage,
       warning: 'replica/blocked',

@@ -11,29 +11,29 @@ import type { TablesWatch } from './network/tables-watch.ts';
 import type { ObservedOvnDatabase } from './ovsdb/database-server.ts';
 import { compareNames } from '../../../../shared/text/name-order.ts';
 
-/** The timeout for reading each of the two schemas. */
+/** The timeout for reading a schema. */
 const readTimeoutMs = 5000;
 
-const withVersion = v.object({ version: v.pipe(v.string(), v.regex(/^\d+\.\d+\.\d+$/)) });
+const objectWithVersion = v.object({ version: v.pipe(v.string(), v.regex(/^\d+\.\d+\.\d+$/)) });
 
 /** Whether a dotted version, e.g. `20.33.0`, is older than another one. */
 export const isOlderVersion = (version: string, other: string): boolean => compareNames(version, other) < 0;
 
 /**
- * Warns if the schema that a database serves is older than the one installed with OVN's programs. A schema conversion
- * cancels all monitors (ovsdb-server(7), 4.1.17), so the schemas are only read again after the contents have been
- * reloaded.
+ * Warns if the schema that a database serves is older than the one installed with OVN's programs. The schemas are read
+ * again whenever the observer has reloaded the database's tables. That covers schema conversions, since they cancel all
+ * monitors (ovsdb-server(7), 4.1.17).
  */
 export class SchemaCheck implements ObserverPart {
-  /** The contents for which the schemas were last read. Only their identity matters: a reload creates a new object. */
+  /** The tables for which the schemas were last read. Only their identity matters: a reload creates a new object. */
   #checkedTables: unknown = null;
-  #outdatedSchema: { readonly served: string; readonly installed: string } | null = null;
+  #mismatchedVersions: { readonly served: string; readonly installed: string } | null = null;
   #isReading = false;
 
   constructor(
     private readonly lab: ObservedLab,
     private readonly database: ObservedOvnDatabase,
-    private readonly contents: TablesWatch,
+    private readonly tablesWatch: TablesWatch,
   ) {}
 
   get waiting(): boolean {
@@ -41,17 +41,16 @@ export class SchemaCheck implements ObserverPart {
   }
 
   react(): void {
-    const { loaded, tables, node } = this.contents;
+    const { loaded, tables, node } = this.tablesWatch;
     if (!loaded || node === null || tables === this.#checkedTables) return;
     this.#checkedTables = tables;
-    void this.#read(node, tables);
+    void this.#checkSchemas(node, tables);
   }
 
-  /** @param leader the node that accepts writes */
   warnings(leader: string | null): readonly Warning[] {
-    if (this.#outdatedSchema === null || leader === null) return [];
+    if (this.#mismatchedVersions === null || leader === null) return [];
     const { id, short, socket } = this.database;
-    const { served, installed } = this.#outdatedSchema;
+    const { served, installed } = this.#mismatchedVersions;
     const command = `ovsdb-client convert unix:${socket} ${this.#installedSchemaFile}`;
     return [
       {
@@ -69,9 +68,10 @@ export class SchemaCheck implements ObserverPart {
   }
 
   /**
-   * Reads the served and the installed schema on a node and compares their versions, unless a newer check has begun.
+   * Reads the served and the installed schema on a node, and compares their versions. The result is dropped if a newer
+   * check has begun meanwhile.
    */
-  async #read(node: string, tables: unknown): Promise<void> {
+  async #checkSchemas(node: string, tables: unknown): Promise<void> {
     const { lab, database } = this;
     const sockets = lab.sockets(lab.nodes.findByName(node)?.id ?? '');
     const session = new JsonRpcSession(database.name, sockets.open(database.socket), nodeTimers);
@@ -83,15 +83,16 @@ export class SchemaCheck implements ObserverPart {
         tryParseJson(file?.toString() ?? ''),
       ),
     ]).catch((error: unknown) => {
-      // An unresponsive server has its own warning. Its contents will be reloaded, which repeats this check.
+      // An unresponsive server has its own warning. Once it responds, its tables are reloaded, which repeats this
+      // check.
       if (error instanceof LabError) return [];
       throw error;
     });
     session.close();
     if (this.#checkedTables !== tables) return;
-    const [served, installed] = schemas.flatMap((schema) => (v.is(withVersion, schema) ? schema.version : []));
-    const isOld = served !== undefined && installed !== undefined && isOlderVersion(served, installed);
-    this.#outdatedSchema = isOld ? { served, installed } : null;
+    const [served, installed] = schemas.flatMap((schema) => (v.is(objectWithVersion, schema) ? schema.version : []));
+    const isOutdated = served !== undefined && installed !== undefined && isOlderVersion(served, installed);
+    this.#mismatchedVersions = isOutdated ? { served, installed } : null;
     this.#isReading = false;
     lab.reportChange();
   }

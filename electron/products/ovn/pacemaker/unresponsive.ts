@@ -5,8 +5,8 @@ import { corosyncMembership } from './observe/membership.ts';
 import type { CurrentLabState } from '../../../core/recipes/lab.ts';
 
 /**
- * Returns the text that a waiting step shows while Pacemaker responds on no node, because its nodes and resources are
- * unknown then. Returns null if it responds.
+ * Returns the text that a waiting step shows while Pacemaker responds on no node. Returns null if it responds on any
+ * node.
  */
 export function describeUnresponsivePacemaker({ members }: Pick<LabView, 'members'>): string | null {
   return members.some(({ answers }) => answers) ? null : 'Pacemaker has not responded yet';
@@ -25,17 +25,19 @@ function listUnresponsiveNodes({ found, view }: CurrentLabState): readonly strin
 }
 
 /**
- * Refuses to plan while the state of the cluster is unknown. Plans are made after every node has had time to respond,
- * but a node that still has not may be healthy, e.g. on a busy machine.
+ * Refuses to plan while the state of the cluster is unknown. Every node has had time to respond by now, but on a busy
+ * machine even a healthy node can be late.
  * @throws LabError 'source/silent' if Pacemaker has responded on no node but may be running
  */
 export function assertClusterStateKnown(lab: CurrentLabState): void {
-  if (lab.view === null || describeUnresponsivePacemaker(lab.view) === null) return;
-  const unresponsive = listUnresponsiveNodes(lab);
-  if (unresponsive.length === 0) return;
+  if (lab.view === null) return;
+  const hasPacemakerResponded = describeUnresponsivePacemaker(lab.view) === null;
+  if (hasPacemakerResponded) return;
+  const unresponsiveNodes = listUnresponsiveNodes(lab);
+  if (unresponsiveNodes.length === 0) return;
   throw new LabError(
     'source/silent',
-    `${formatList(unresponsive)} ${plural(unresponsive.length, 'has', 'have')} not responded yet, so the state of the cluster is unknown.`,
+    `${formatList(unresponsiveNodes)} ${plural(unresponsiveNodes.length, 'has', 'have')} not responded yet, so the state of the cluster is unknown.`,
     { fix: 'Try again in a moment. A busy machine responds late.' },
   );
 }

@@ -1,45 +1,46 @@
 import type { TableRequests } from '../ovsdb/monitors.ts';
 
 /**
- * Builds the monitor request of a table from space-separated column names. Those in `sets` can hold several elements.
+ * Builds the monitor request of a table. Both arguments are space-separated column names. The columns in
+ * `setColumnNames` can hold several elements.
  */
-const table = (columns: string, sets = '') => {
-  const setColumns = sets.split(' ').filter((column) => column !== '');
-  return { columns: [...columns.split(' '), ...setColumns], sets: setColumns };
+const requestColumns = (columnNames: string, setColumnNames = '') => {
+  const setColumns = setColumnNames.split(' ').filter((column) => column !== '');
+  return { columns: [...columnNames.split(' '), ...setColumns], sets: setColumns };
 };
 
 /**
- * The monitored tables of OVN_Northbound (ovn-nb(5)). Ports and ACLs are requested with all columns, because naming
- * `peer` or `tier` would fail on OVN 23.03, which lacks them.
+ * The monitored tables of OVN_Northbound (ovn-nb(5)). Switch ports and ACLs list no `columns`, and so are requested
+ * with all of them. Naming `peer` or `tier` would fail on OVN 23.03, which lacks those columns.
  */
 export const northboundTables: TableRequests = {
-  NB_Global: table('nb_cfg sb_cfg external_ids'),
-  Logical_Switch: table('name other_config external_ids', 'ports acls load_balancer load_balancer_group'),
+  NB_Global: requestColumns('nb_cfg sb_cfg external_ids'),
+  Logical_Switch: requestColumns('name other_config external_ids', 'ports acls load_balancer load_balancer_group'),
   Logical_Switch_Port: { sets: ['addresses', 'port_security'] },
-  Logical_Router: table(
+  Logical_Router: requestColumns(
     'name enabled options external_ids',
     'ports static_routes policies nat load_balancer load_balancer_group',
   ),
-  Logical_Router_Port: table('name mac enabled peer ha_chassis_group', 'networks gateway_chassis'),
-  Gateway_Chassis: table('chassis_name priority'),
-  HA_Chassis_Group: table('name', 'ha_chassis'),
-  HA_Chassis: table('chassis_name priority'),
-  Logical_Router_Static_Route: table('ip_prefix nexthop output_port policy route_table'),
-  Logical_Router_Policy: table('priority match action nexthop', 'nexthops'),
-  NAT: table('type logical_ip external_ip logical_port'),
+  Logical_Router_Port: requestColumns('name mac enabled peer ha_chassis_group', 'networks gateway_chassis'),
+  Gateway_Chassis: requestColumns('chassis_name priority'),
+  HA_Chassis_Group: requestColumns('name', 'ha_chassis'),
+  HA_Chassis: requestColumns('chassis_name priority'),
+  Logical_Router_Static_Route: requestColumns('ip_prefix nexthop output_port policy route_table'),
+  Logical_Router_Policy: requestColumns('priority match action nexthop', 'nexthops'),
+  NAT: requestColumns('type logical_ip external_ip logical_port'),
   ACL: {},
-  Port_Group: table('name', 'ports acls'),
-  Address_Set: table('name', 'addresses'),
-  Load_Balancer: table('name protocol vips external_ids'),
-  Load_Balancer_Group: table('name', 'load_balancer'),
+  Port_Group: requestColumns('name', 'ports acls'),
+  Address_Set: requestColumns('name', 'addresses'),
+  Load_Balancer: requestColumns('name protocol vips external_ids'),
+  Load_Balancer_Group: requestColumns('name', 'load_balancer'),
 };
 
 /** The monitored tables of OVN_Southbound (ovn-sb(5)). */
 export const southboundTables: TableRequests = {
-  SB_Global: table('nb_cfg options'),
-  Chassis: table('name hostname other_config', 'encaps'),
-  Chassis_Private: table('name nb_cfg'),
-  Datapath_Binding: table('external_ids'),
-  Encap: table('type ip chassis_name'),
-  Port_Binding: table('logical_port chassis type up'),
+  SB_Global: requestColumns('nb_cfg options'),
+  Chassis: requestColumns('name hostname other_config', 'encaps'),
+  Chassis_Private: requestColumns('name nb_cfg'),
+  Datapath_Binding: requestColumns('external_ids'),
+  Encap: requestColumns('type ip chassis_name'),
+  Port_Binding: requestColumns('logical_port chassis type up'),
 };

@@ -3,21 +3,23 @@ import type { Millis } from '../../../../../shared/model/observed.ts';
 import type { WatchedNode } from '../../../../core/observers/node-sources.ts';
 import type { SyncStatus } from './status.ts';
 
-/** The properties of a `SyncSource`, the observer of one active-backup server, from which its replica is built. */
+/** What has been observed of one active-backup server. */
 export interface SyncServerFacts {
   readonly answers: boolean;
+  /** Whether no server listens. */
   readonly absent: boolean;
   /** Whether no server listens, although the node has had one. */
   readonly stopped: boolean;
   readonly lastAnswerAt: Millis | null;
   readonly status: SyncStatus | null;
+  /** Whether a backup is connected to the server that it replicates from. Null if that is unknown. */
   readonly connected: boolean | null;
 }
 
 /**
  * Combines the facts about an active-backup server into the `Replica` that Quorate shows. If the server does not
- * respond, the replica has the last known values, `answers` is false, and `kind` is the reason. A node that never had a
- * server has the kind `none`. That is a definite result, so `answers` is true.
+ * respond, the replica has the last known values, and its `kind` is the reason. A node that never had a server has the
+ * kind `none`. That is a definite result, so it counts as a response.
  */
 export function buildSyncReplica(facts: {
   readonly node: WatchedNode;
@@ -31,9 +33,9 @@ export function buildSyncReplica(facts: {
   const kind = getKind(node, source);
   const status = source?.status ?? null;
   const isActive = status === null ? null : status.state === 'active';
-  // The address of the server that this one replicates, e.g. `tcp:172.28.31.11:6641`.
-  const from = status?.from ?? null;
-  const replicatedNode = from === null ? null : nodeAt(from);
+  // The address of the server that this one replicates from, e.g. `tcp:172.28.31.11:6641`.
+  const upstreamAddress = status?.from ?? null;
+  const upstreamNode = upstreamAddress === null ? null : nodeAt(upstreamAddress);
   return createReplica({
     node: node.name,
     kind,
@@ -41,15 +43,15 @@ export function buildSyncReplica(facts: {
     status: status?.line ?? null,
     leads: isActive,
     votes: status === null ? null : false,
-    leader: isActive === true ? node.name : replicatedNode,
+    leader: isActive === true ? node.name : upstreamNode,
     ...(node.detached.length > 0 ? { cut: true as const } : {}),
-    // Only a backup with a source has `sync`, the details of its replication.
-    ...(from === null || isActive === true || status === null
+    // Only a backup that replicates from a server has `sync`, the details of its replication.
+    ...(upstreamAddress === null || isActive === true || status === null
       ? {}
       : {
           sync: {
-            from,
-            node: replicatedNode,
+            from: upstreamAddress,
+            node: upstreamNode,
             connected: source?.connected ?? null,
             behind,
             exclude: status.exclude,

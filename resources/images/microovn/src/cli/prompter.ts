@@ -1,6 +1,8 @@
 import type { CommandEnvironment } from './command.ts';
 import { CommandError } from './command-error.ts';
 
+const REJECTED_WITHOUT_REASON = '';
+
 /**
  * Prompts the user on stdout for `microovn init`, and reads the answers from stdin. An empty answer selects the
  * default.
@@ -12,10 +14,10 @@ export class Prompter {
    * Asks a question until the answer is y, yes, n or no, in upper or lower case.
    * @throws CommandError `EOF` at the end of the input, like the other methods
    */
-  async yesOrNo(question: string, fallback: boolean): Promise<boolean> {
+  async yesOrNo(question: string, defaultAnswer: boolean): Promise<boolean> {
     for (;;) {
-      const answer = await this.answer(`${question} (yes/no) [default=${fallback ? 'yes' : 'no'}]: `);
-      if (answer === '') return fallback;
+      const answer = await this.readAnswer(`${question} (yes/no) [default=${defaultAnswer ? 'yes' : 'no'}]: `);
+      if (answer === '') return defaultAnswer;
       if (/^(y|yes)$/i.test(answer)) return true;
       if (/^(n|no)$/i.test(answer)) return false;
       this.terminal.err('Invalid input, try again.\n\n');
@@ -23,24 +25,27 @@ export class Prompter {
   }
 
   /**
-   * Prompts for text until `findProblem` returns null for the answer. An empty problem rejects the answer without a
-   * reason. `fallback` is shown as the default, and replaces an empty answer before it is checked.
+   * Prompts for text until `findProblem` accepts the answer.
+   * @param defaultAnswer replaces an empty answer before it is checked
+   * @param findProblem returns why an answer is rejected, or null to accept it
    */
   async text(
     question: string,
-    fallback: string | null,
+    defaultAnswer: string | null,
     findProblem: (answer: string) => string | null,
   ): Promise<string> {
-    const prompt = fallback === null ? `${question}: ` : `${question} [default=${fallback}]: `;
+    const prompt = defaultAnswer === null ? `${question}: ` : `${question} [default=${defaultAnswer}]: `;
     for (;;) {
-      const answer = (await this.answer(prompt)) || (fallback ?? '');
+      const answer = (await this.readAnswer(prompt)) || (defaultAnswer ?? '');
       const problem = findProblem(answer);
       if (problem === null) return answer;
-      this.terminal.err(problem === '' ? 'Invalid input, try again.\n\n' : `Invalid input: ${problem}\n\n`);
+      this.terminal.err(
+        problem === REJECTED_WITHOUT_REASON ? 'Invalid input, try again.\n\n' : `Invalid input: ${problem}\n\n`,
+      );
     }
   }
 
-  private async answer(prompt: string): Promise<string> {
+  private async readAnswer(prompt: string): Promise<string> {
     this.terminal.out(prompt);
     const line = await this.terminal.readLine();
     if (line === null) throw new CommandError('EOF');
@@ -48,10 +53,7 @@ export class Prompter {
   }
 }
 
-/**
- * A validator for {@link Prompter.text} that accepts any non-empty answer. It rejects an empty answer without giving a
- * reason.
- */
+/** A validator for {@link Prompter.askText} that accepts any non-empty answer. */
 export function validateNotEmpty(answer: string): string | null {
-  return answer === '' ? '' : null;
+  return answer === '' ? REJECTED_WITHOUT_REASON : null;
 }

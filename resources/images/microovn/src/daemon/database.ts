@@ -21,29 +21,32 @@ const IDLE_TIMEOUT_MS = 15_000;
 
 /**
  * This member's connection to MicroOVN's cluster database: a session with one server that is connected to a majority.
- * While there is no session, a *search* tries the servers in order of preference until one accepts. A session is
- * closed, which starts a new search, in three cases: its server becomes unresponsive, its server loses the majority, or
- * `reselect` is called because a better server may be available.
- * `snapshot` here means the current contents of the database, not a snapshot of a lab.
+ * While there is no session, a *search* tries the servers in order of preference until one accepts.
+ *
+ * A session is closed if its server becomes unresponsive or loses the majority, or in order to switch to this node's
+ * own server. Closing it starts a new search.
  */
 export class ClusterDatabase {
   #session: DatabaseSession | null = null;
-  #snapshot: ClusterContents | null = null;
-  /** The highest generation seen so far. The generation is a counter in the database that each `change` increases. */
-  #generation = 0;
-  #stopped = false;
-  #searching = false;
+  #contents: ClusterContents | null = null;
+  /**
+   * The highest generation seen so far. The generation is a counter in the database that each call of `change`
+   * increases.
+   */
+  #highestGeneration = 0;
+  #isStopped = false;
+  #isSearching = false;
   /** The number of transactions that await a response. */
-  #pendingTransactions = 0;
-  #isReselectPending = false;
+  #pendingTransactionCount = 0;
+  #isSwitchToLocalPending = false;
   /** Ends the search's delay between two rounds early. Null while there is no such delay. */
   #skipSearchDelay: (() => void) | null = null;
   readonly #listeners = new Set<() => void>();
   readonly #changeQueue = new SerialQueue();
   readonly #idleWatchdog: NodeJS.Timeout;
 
-  /** @param sources returns the servers to try, in order of preference. Called for each search */
-  constructor(private readonly sources: () => readonly DatabaseSource[]) {
+  /** @param listServers returns the servers to try, in order of preference. It is called for each round of a search */
+  constructor(private readonly listServers: () => readonly DatabaseSource[]) {
     this.#idleWatchdog = setInterval(() => {
       if (this.#session !== null && this.#session.idleMs > IDLE_TIMEOUT_MS) this.#session.close();
     }, 5000);
@@ -53,7 +56,7 @@ export class ClusterDatabase {
 
   /** The contents. `null` while no server is connected to a majority. */
   get snapshot(): ClusterContents | null {
-    return this.#session === null ? null : this.#snapshot;
+    return this.#session === null ? null : this.#contents;
   }
 
   /** Whether this node's own server leads the database. */
@@ -74,19 +77,18 @@ export class ClusterDatabase {
   }
 
   /**
-   * Starts a new search, in order to switch to this node's own server. Called when that server may have started. Does
-   * nothing if it is already in use. Pending transactions finish first, because closing the session would leave their
-   * outcome unknown.
+   * Starts a new search, in order to switch to this node's own server. Call this when that server may have started.
+   * Pending transactions finish first, because closing the session would leave their outcome unknown.
    */
   reselect(): void {
     if (this.usesLocalServer) return;
     if (this.#session === null) this.#skipSearchDelay?.();
-    else if (this.#pendingTransactions > 0) this.#isReselectPending = true;
+    else if (this.#pendingTransactionCount > 0) this.#isSwitchToLocalPending = true;
     else this.#session.close();
   }
 
   stop(): void {
-    this.#stopped = true;
+    this.#isStopped = true;
     clearInterval(this.#idleWatchdog);
     this.#listeners.clear();
     this.#session?.close();
@@ -98,7 +100,7 @@ export class ClusterDatabase {
    * @throws DaemonApiError 500 `context deadline exceeded` at the timeout
    */
   ready(timeoutMs = CALL_TIMEOUT_MS): Promise<ClusterContents> {
-    return this.waitFor((snapshot) => snapshot, timeoutMs, 'context deadline exceeded');
+    return this.waitFor((contents) => contents, timeoutMs, 'context deadline exceeded');
   }
 
   /**
@@ -106,7 +108,7 @@ export class ClusterDatabase {
    * @param select returns `null` while the condition is not fulfilled
    * @throws DaemonApiError 500 with `timeoutMessage` at the timeout
    */
-  waitFor<T>(select: (snapshot: ClusterContents) => T | null, timeoutMs: number, timeoutMessage: string): Promise<T> {
+  waitFor<T>(select: (contents: ClusterContents) => T | null, timeoutMs: number, timeoutMessage: string): Promise<T> {
     return new Promise((resolve, reject) => {
       const resolveIfFulfilled = (): boolean => {
         const value = this.snapshot === null ? null : select(this.snapshot);
@@ -136,7 +138,7 @@ export class ClusterDatabase {
     const session = this.#session;
     if (session === null) throw new DaemonApiError(500, 'context deadline exceeded');
     let results: Json;
-    this.#pendingTransactions++;
+    this.#pendingTransactionCount++;
     try {
       results = await session.transact(operations, timeoutMs);
     } catch {
@@ -144,9 +146,9 @@ export class ClusterDatabase {
       session.close();
       throw new DaemonApiError(500, 'context deadline exceeded');
     } finally {
-      this.#pendingTransactions--;
-      if (this.#pendingTransactions === 0 && this.#isReselectPending) {
-        this.#isReselectPending = false;
+      this.#pendingTransactionCount--;
+      if (this.#pendingTransactionCount === 0 && this.#isSwitchToLocalPending) {
+        this.#isSwitchToLocalPending = false;
         this.reselect();
       }
     }
@@ -155,27 +157,30 @@ export class ClusterDatabase {
 
   /**
    * Changes members or their services with optimistic concurrency. The transaction requires that the generation is
-   * still the one that `plan` saw. If another member has changed the contents in the meantime, this waits for the new
-   * contents and calls `plan` again.
-   * @param plan returns the operations for the current contents, or throws to refuse the change
+   * still the one that `buildOperations` saw. If another member has changed the contents in the meantime, this waits
+   * for the new contents and calls `buildOperations` again.
+   * @param buildOperations returns the operations for the current contents, or throws to refuse the change
    */
-  change(plan: (snapshot: ClusterContents) => readonly OvsdbOperation[], timeoutMs = CALL_TIMEOUT_MS): Promise<void> {
+  change(
+    buildOperations: (contents: ClusterContents) => readonly OvsdbOperation[],
+    timeoutMs = CALL_TIMEOUT_MS,
+  ): Promise<void> {
     return this.#changeQueue.run(async () => {
       const deadlineAt = Date.now() + timeoutMs;
-      let snapshot = await this.ready(timeoutMs);
+      let contents = await this.ready(timeoutMs);
       for (;;) {
-        const operations = plan(snapshot);
+        const operations = buildOperations(contents);
         try {
-          await this.transact([...checkAndBumpGeneration(snapshot.generation), ...operations], timeoutMs);
+          await this.transact([...checkAndBumpGeneration(contents.generation), ...operations], timeoutMs);
           return;
         } catch (error) {
           // The generation is checked by an OVSDB `wait` operation, so a failed `wait` means that it has changed.
           const isConflict = error instanceof TransactionError && error.kind === 'wait';
           if (!isConflict || Date.now() > deadlineAt) throw error;
         }
-        const seenGeneration = snapshot.generation;
-        snapshot = await this.waitFor(
-          (current) => (current.generation > seenGeneration ? current : null),
+        const seenGeneration = contents.generation;
+        contents = await this.waitFor(
+          (latestContents) => (latestContents.generation > seenGeneration ? latestContents : null),
           Math.max(1, deadlineAt - Date.now()),
           'context deadline exceeded',
         );
@@ -185,16 +190,16 @@ export class ClusterDatabase {
 
   /** Tries the servers in order of preference until one accepts a session, with a growing delay between rounds. */
   async #search(): Promise<void> {
-    if (this.#searching) return;
-    this.#searching = true;
-    for (let delayMs = 20; !this.#stopped; delayMs = Math.min(delayMs * 2, 1000)) {
-      for (const source of this.sources()) {
+    if (this.#isSearching) return;
+    this.#isSearching = true;
+    for (let delayMs = 20; !this.#isStopped; delayMs = Math.min(delayMs * 2, 1000)) {
+      for (const source of this.listServers()) {
         // A new session can close immediately, which resets `#session`. In that case the search continues.
         if ((await this.#tryConnect(source)) && this.#session !== null) {
-          this.#searching = false;
+          this.#isSearching = false;
           return;
         }
-        if (this.#stopped) return;
+        if (this.#isStopped) return;
       }
       await new Promise<void>((resolve) => {
         const cancelTimer = nodeTimers.after(delayMs, resolve);
@@ -214,13 +219,13 @@ export class ClusterDatabase {
   async #tryConnect(source: DatabaseSource): Promise<boolean> {
     let session: DatabaseSession;
     try {
-      session = await DatabaseSession.open(source, this.#generation);
+      session = await DatabaseSession.open(source, this.#highestGeneration);
     } catch (error) {
-      if (!this.#stopped && process.env['MICROOVN_DEBUG'] !== undefined)
+      if (!this.#isStopped && process.env['MICROOVN_DEBUG'] !== undefined)
         writeDaemonLog(`database: ${source.name}: ${describeThrownValue(error)}`);
       return false;
     }
-    if (this.#stopped) {
+    if (this.#isStopped) {
       session.close();
       return false;
     }
@@ -233,7 +238,7 @@ export class ClusterDatabase {
   }
 
   /**
-   * Takes over the session's new contents, or closes the session if its server has lost the majority. Events of earlier
+   * Stores the session's new contents, or closes the session if its server has lost the majority. Events of earlier
    * sessions are ignored.
    */
   #onSessionChange(session: DatabaseSession): void {
@@ -242,8 +247,8 @@ export class ClusterDatabase {
       session.close();
       return;
     }
-    this.#snapshot = session.snapshot();
-    this.#generation = Math.max(this.#generation, this.#snapshot.generation);
+    this.#contents = session.snapshot();
+    this.#highestGeneration = Math.max(this.#highestGeneration, this.#contents.generation);
     this.#notify();
   }
 

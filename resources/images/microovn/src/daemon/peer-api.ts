@@ -8,20 +8,24 @@ import type { TrustedMember } from './identity.ts';
 export interface JoinRequest {
   readonly name: string;
   readonly address: string;
+  /** The secret from the join token. */
   readonly secret: string;
   /** The services of the new member. `null` for the default ones. */
   readonly services: readonly MicroOvnService[] | null;
+  /** The address of the new member's Geneve tunnels. */
   readonly encapIp: string;
   readonly extensions: readonly string[];
 }
 
 /** Response to `POST /core/internal/cluster`: everything that a new member needs. */
 export interface JoinResponse {
+  /** The certificate and key that all members of the cluster share. */
   readonly cluster: KeyPair;
+  /** The certificate authority that signs the certificates of OVN's services. */
   readonly authority: KeyPair;
   readonly members: readonly TrustedMember[];
   readonly services: readonly MicroOvnService[];
-  /** Addresses without port of the members that run `central`. */
+  /** The addresses, without a port, of the members that run the service `central`. */
   readonly centrals: readonly string[];
 }
 
@@ -32,5 +36,5 @@ export interface PeerReissueResponse {
 
 /** API extensions of this version. All members of a cluster have the same. */
 export const EXTENSIONS: readonly string[] = ['internal:runtime_extension_v1', 'custom_encapsulation_ip'];
-/** Versions of the database's schema, MicroOVN's internal and external. */
+/** The versions of the two schemas of MicroOVN's cluster database, which MicroOVN calls internal and external. */
 export const SCHEMA_VERSIONS = { internal: 1, external: 1 } as const;
