@@ -3,8 +3,8 @@ import { createHash } from 'node:crypto';
 import { appendFileSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-// The journal lets an interrupted long test run resume. It has a line for each test file and each independent test that
-// has passed. `TEST_JOURNAL` holds its path.
+// The journal lets an interrupted long test run resume. It has a line for each test file that has passed, and for each
+// passed test with the tag `independent`. The environment variable `TEST_JOURNAL` holds its path.
 
 /** The skip reason of a test that is skipped because the journal lists it. Such a test counts as passed. */
 export const passedEarlier = 'it has passed earlier in this run';
@@ -16,26 +16,32 @@ export const passedEarlier = 'it has passed earlier in this run';
  */
 export const buildJournalEntry = (file, test) => JSON.stringify(test === undefined ? [file] : [file, test]);
 
-/** Whether the journal has this entry. @param {string} entry @param {string | undefined} [journal] */
-export const hasPassed = (entry, journal = process.env['TEST_JOURNAL']) =>
-  journal !== undefined && existsSync(journal) && readFileSync(journal, 'utf8').split('\n').includes(entry);
-
-/** Appends an entry to the journal, if there is one. @param {string} entry @param {string | undefined} [journal] */
-export function recordJournalPass(entry, journal = process.env['TEST_JOURNAL']) {
-  if (journal === undefined) return;
-  mkdirSync(dirname(journal), { recursive: true });
-  // The line break comes first, because a kill may have truncated the last line.
-  appendFileSync(journal, `\n${entry}`);
-}
+/**
+ * Whether the journal has this entry.
+ * @param {string} entry
+ * @param {string | undefined} [journalPath]
+ */
+export const hasPassed = (entry, journalPath = process.env['TEST_JOURNAL']) =>
+  journalPath !== undefined && existsSync(journalPath) && readFileSync(journalPath, 'utf8').split('\n').includes(entry);
 
 /**
- * The paths that no live test reads, so that changing them does not invalidate the journal: `docs/`, the recordings,
- * and Markdown files in the top folder.
+ * Appends an entry to the journal, unless this test run has no journal.
+ * @param {string} entry
+ * @param {string | undefined} [journalPath]
  */
+export function recordJournalPass(entry, journalPath = process.env['TEST_JOURNAL']) {
+  if (journalPath === undefined) return;
+  mkdirSync(dirname(journalPath), { recursive: true });
+  // The line break comes first, because a kill may have truncated the last line.
+  appendFileSync(journalPath, `\n${entry}`);
+}
+
+/** The paths whose changes do not invalidate the journal, because no test on a real lab reads them. */
 const ignoredPaths = /^(docs\/|test\/fixtures\/recordings\/|[^/]+\.md$)/;
 
 /**
- * Returns a hash of the working tree, committed or not. A pass in the journal only counts for the same hash.
+ * Returns a hash of the working tree, committed or not. The hash is part of the journal's file name, so a change to the
+ * sources starts a new journal.
  * @param {string} root
  */
 export function sourcesHash(root) {

@@ -17,14 +17,15 @@
   }
   let { lab, result }: Props = $props();
 
-  const text = words.data;
-  const losses = $derived(result.errors.filter(({ losesData }) => losesData));
+  const dataWords = words.data;
+  const dataLossErrors = $derived(result.errors.filter(({ losesData }) => losesData));
+  const { has: loadedCounts } = $derived(result);
 </script>
 
 <div class="result">
-  <DataFacts facts={[[text.result, formatDataCounts(result.has)]]} findings={result} />
-  <Fold title={text.losses} count={losses.length}><ErrorList errors={losses} /></Fold>
-  <p class="sub t12">{text.earlierData}</p>
+  <DataFacts facts={[[dataWords.result, formatDataCounts(loadedCounts)]]} findings={result} />
+  <Fold title={dataWords.losses} count={dataLossErrors.length}><ErrorList errors={dataLossErrors} /></Fold>
+  <p class="sub t12">{dataWords.earlierData}</p>
   <CommandLine command={formatShellLine(['quorate', 'data', 'load', lab, result.earlierData])} />
 </div>
 

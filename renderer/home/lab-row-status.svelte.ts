@@ -10,15 +10,15 @@ import { buildLabRowContent, type LabRowContent } from './lab-row.ts';
 /** The props of `lab-row.svelte` that its status depends on. */
 interface RowProps {
   readonly lab: LabSummary;
-  /** Whether the row may watch its lab. Only a few rows do. */
+  /** Whether the row may subscribe to its lab's view. Only a few rows may. */
   readonly live: boolean;
   /** The name of the snapshot to which the lab is only partly restored, if any. */
   readonly restoring: string | undefined;
 }
 
 /**
- * Computes what the home page shows about one lab. While the row is live and a node is running, it subscribes to the
- * lab's view, so it must be created while a component initialises.
+ * Computes what the home page shows about one lab. It subscribes to the lab's view while that is allowed and a node is
+ * running. It must be created while a component initialises, because it uses `$effect`.
  */
 export class LabRowStatus {
   #view = $state.raw<LabView | null>(null);
@@ -55,7 +55,7 @@ export class LabRowStatus {
     });
   });
 
-  /** The role symbols (glyphs) of each node in the card's drawing. Nodes have roles only while the lab is watched. */
+  /** The role symbols (glyphs) of each node in the row's drawing. Nodes have roles only while the lab is watched. */
   readonly glyphs = $derived.by(() => {
     const { nodes, databases } = this.props.lab;
     const showsRoles = this.#isEngineReady && this.#isWatched;
@@ -66,11 +66,12 @@ export class LabRowStatus {
   get description(): string {
     const { lab } = this.props;
     const owner = getForeignOwner(lab);
+    const { place: engineTarget } = lab;
     return [
       lab.recipeTitle === '' ? lab.recipe : lab.recipeTitle,
       this.content.nodes,
       ...(owner === null ? [] : [words.row.of(owner)]),
-      ...(lab.place === undefined ? [] : [words.row.on(lab.place)]),
+      ...(engineTarget === undefined ? [] : [words.row.on(engineTarget)]),
       ...(lab.createdAt === null ? [] : [words.row.created(formatTimeAgo(secondsClock.now - lab.createdAt))]),
     ]
       .filter((part) => part !== '')
@@ -82,10 +83,12 @@ export class LabRowStatus {
    */
   get note(): string {
     const { isObserved, note } = this.content;
-    if (!isObserved || this.#view !== null) return note;
+    const mayBeOutdated = isObserved && this.#view === null;
+    if (!mayBeOutdated) return note;
     const replicas = this.props.lab.databases.flatMap((database) => database.replicas);
-    const observedAt = Math.max(0, ...replicas.map((replica) => replica.observedAt ?? 0));
-    return observedAt > 0 ? `${words.row.checked(formatTimeAgo(secondsClock.now - observedAt))} ${note}` : note;
+    const lastObservedAt = Math.max(0, ...replicas.map((replica) => replica.observedAt ?? 0));
+    const wasEverObserved = lastObservedAt > 0;
+    return wasEverObserved ? `${words.row.checked(formatTimeAgo(secondsClock.now - lastObservedAt))} ${note}` : note;
   }
 
   /** The engine counts as ready until the backend has reported on it. */

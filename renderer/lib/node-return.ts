@@ -11,8 +11,8 @@ import { words } from './words.ts';
 type NodeRemedy = Extract<Remedy, { nodes: unknown }>;
 
 /**
- * The outcome of the split-brain check before nodes are brought back. `go`: proceed, and `wasUserAsked` says whether
- * the user had to confirm. `instead`: the user chose the safe alternative.
+ * The outcome of the split-brain check before nodes are brought back. With `instead`, the user chose the safe
+ * alternative.
  */
 export type NodeReturnDecision =
   | { readonly to: 'go'; readonly wasUserAsked: boolean }
@@ -26,42 +26,39 @@ export type NodeReturnDecision =
  */
 export async function confirmNodeReturn(
   shell: Shell,
-  lab: string,
+  labName: string,
   remedy: NodeRemedy,
   buttonTitle?: string,
 ): Promise<NodeReturnDecision> {
-  const recipe = shell.stores.recipe(shell.stores.lab(lab)?.recipe ?? '');
+  const recipe = shell.stores.recipe(shell.stores.lab(labName)?.recipe ?? '');
   // A kill brings nothing back, and databases that elect their leader cannot get a second primary.
-  if (remedy.do === 'kill' || recipe?.databases.every(hasVotes) === true) return { to: 'go', wasUserAsked: false };
-  const view = await getCurrentView(shell, lab);
+  const doAllDatabasesElect = recipe?.databases.every(hasVotes) === true;
+  if (remedy.do === 'kill' || doAllDatabasesElect) return { to: 'go', wasUserAsked: false };
+  const view = await getCurrentView(shell, labName);
   if (view === undefined) return { to: 'cancel' };
   const actions = shell.stores.recipe(view.request.recipe)?.actions ?? [];
-  const splitBrain = findRemedySecondPrimaryRisk(view, remedy, actions);
-  // The remedy can carry its own caution. That happens if several primaries are down, where bringing back the older
-  // primary alone is a risk.
-  const caution = splitBrain?.caution ?? remedy.caution;
+  const splitBrainRisk = findRemedySecondPrimaryRisk(view, remedy, actions);
+  // The remedy can carry its own caution. That happens if several primaries are down, because bringing back only the
+  // older one is a risk.
+  const caution = splitBrainRisk?.caution ?? remedy.caution;
   if (caution === undefined) return { to: 'go', wasUserAsked: false };
-  const safeRemedy = splitBrain?.safeRemedy ?? null;
+  const safeRemedy = splitBrainRisk?.safeRemedy ?? null;
   const question = buildQuestion(
     buttonTitle ?? formatRemedyTitle(remedy, actions),
     caution,
-    safeRemedy && formatRemedyTitle(safeRemedy, actions),
+    safeRemedy === null ? null : formatRemedyTitle(safeRemedy, actions),
   );
   const answer = await shell.questions.choose(question);
   if (answer === 'instead' && safeRemedy !== null) return { to: 'instead', remedy: safeRemedy };
   return answer === 'yes' ? { to: 'go', wasUserAsked: true } : { to: 'cancel' };
 }
 
-/**
- * Builds the confirmation. `cancelTitle` is the cancel button, `go` the risky button, and `instead` the safe
- * alternative.
- */
 function buildQuestion(
-  title: string,
+  buttonTitle: string,
   caution: SecondPrimaryRisk['caution'],
   safeAlternativeTitle: string | null,
 ): ConfirmationQuestion {
-  const actionText = title.replace('…', '');
+  const actionText = buttonTitle.replace('…', '');
   return {
     title: `${actionText}?`,
     lead: caution,
@@ -75,11 +72,12 @@ function buildQuestion(
  * Returns the view that the lab's screen shows, or else inspects the lab. Returns undefined after an error, which is
  * shown to the user.
  */
-async function getCurrentView(shell: Shell, lab: string): Promise<LabView | undefined> {
+async function getCurrentView(shell: Shell, labName: string): Promise<LabView | undefined> {
   const { route } = shell.router;
-  const shownView = route.page === 'lab' && route.lab === lab ? await fetchCurrentLabView(shell.client, lab) : null;
+  const isLabOnScreen = route.page === 'lab' && route.lab === labName;
+  const shownView = isLabOnScreen ? await fetchCurrentLabView(shell.client, labName) : null;
   const hasPendingQueries = shownView?.databases.some(({ replicas }) => replicas.some(({ asking }) => asking === true));
   // A view whose replicas are still being queried could miss a primary.
   if (shownView !== null && hasPendingQueries !== true) return shownView;
-  return shell.attempt(shell.client.call('lab.inspect', { lab, usage: false, warnings: false }));
+  return shell.attempt(shell.client.call('lab.inspect', { lab: labName, usage: false, warnings: false }));
 }

@@ -19,45 +19,48 @@ export class BackendStores {
   #runs = $state.raw<readonly RunView[] | null>(null);
   #results = $state.raw<readonly ResultEntry[] | null>(null);
   #recipes = $state.raw<readonly RecipeCard[] | null>(null);
-  #images = $state.raw<Readonly<Record<string, ImageState | WireError>>>({});
-  /** The recipes, each with the latest state of its image. An image that failed to build has an error as its state. */
+  #imageStateByRecipe = $state.raw<Readonly<Record<string, ImageState | WireError>>>({});
+  /** The recipes, each with the latest state of its node image. */
   readonly #recipesWithImageState = $derived(
-    this.#recipes?.map((card): RecipeCard => {
-      const image = this.#images[card.kind] ?? card.image;
-      return typeof image === 'string' ? { ...card, image } : { ...card, image: 'to-build', imageError: image };
+    this.#recipes?.map((recipe): RecipeCard => {
+      const stateOrError = this.#imageStateByRecipe[recipe.kind] ?? recipe.image;
+      const hasBuildFailed = typeof stateOrError !== 'string';
+      return hasBuildFailed
+        ? { ...recipe, image: 'to-build', imageError: stateOrError }
+        : { ...recipe, image: stateOrError };
     }) ?? null,
   );
   #walkthroughs = $state.raw<readonly WalkthroughCard[]>([]);
   #recipesError = $state.raw<WireError | null>(null);
-  #damaged = $state.raw<readonly DamagedFile[] | null>(null);
-  #onDamaged: (file: DamagedFile) => void = () => undefined;
+  #damagedFiles = $state.raw<readonly DamagedFile[] | null>(null);
+  #onFileDamaged: (file: DamagedFile) => void = () => undefined;
 
   constructor(private readonly client: BackendClient) {
     client.subscribe('engine', {}, (value) => (this.#engine = value));
-    client.subscribe('images', {}, (value) => (this.#images = value));
+    client.subscribe('images', {}, (value) => (this.#imageStateByRecipe = value));
     client.subscribe('recipes', {}, (value) => (this.#recipes = value));
     client.subscribe('labs', {}, (value) => (this.#labs = value));
     client.subscribe('runs', {}, (value) => (this.#runs = value));
     client.subscribe('results', {}, (value) => (this.#results = value));
     client.subscribe('walkthroughs', {}, (value) => (this.#walkthroughs = value));
     client.subscribe('damaged', {}, (files) => {
-      // Announce only newly damaged files. The first update lists files that were damaged before the page was opened,
-      // so all of those count as known.
-      const knownFiles = this.#damaged ?? files;
-      this.#damaged = files;
-      for (const file of files) if (!knownFiles.some(({ path }) => path === file.path)) this.#onDamaged(file);
+      // Announce only newly damaged files. The first update lists files that were damaged before the app was opened, so
+      // all of those count as known.
+      const knownFiles = this.#damagedFiles ?? files;
+      this.#damagedFiles = files;
+      for (const file of files) if (!knownFiles.some(({ path }) => path === file.path)) this.#onFileDamaged(file);
     });
     void this.loadRecipes();
   }
 
   /** The files of the state folder that were found damaged, and have been moved aside. */
   get damagedFiles(): readonly DamagedFile[] {
-    return this.#damaged ?? [];
+    return this.#damagedFiles ?? [];
   }
 
-  /** Sets the callback for a file that is found damaged while the page is open. */
+  /** Sets the callback for a file that is found damaged while the app is open. */
   onDamaged(callback: (file: DamagedFile) => void): void {
-    this.#onDamaged = callback;
+    this.#onFileDamaged = callback;
   }
 
   get engine(): EngineHealth | null {
@@ -68,7 +71,7 @@ export class BackendStores {
     return this.#labs;
   }
 
-  /** Runs that are running, or failed and waiting for a decision. */
+  /** The runs that are in progress, or that have failed and wait for the user's decision. */
   get runs(): readonly RunView[] | null {
     return this.#runs;
   }

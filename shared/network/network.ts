@@ -1,7 +1,7 @@
 /**
  * Everything that a user has built in OVN's Northbound (ovn-nb(5)), with the chassis bindings that the Southbound
  * reports. An `id` is the UUID of the Northbound row: the names of switches and routers can be empty, and need not be
- * unique. All lists are sorted by name, unless they say otherwise.
+ * unique. Each list is sorted by name, unless its comment says otherwise.
  */
 export interface LogicalNetwork {
   readonly switches: readonly LogicalSwitch[];
@@ -17,20 +17,20 @@ export interface LogicalNetwork {
 
 /** The server from which a database is read. */
 export interface NetworkSource {
-  /** False: the rows are the last known ones, and may be out of date. */
+  /** Whether the server responds. If not, the rows are the last known ones, and may be out of date. */
   readonly answers: boolean;
   /** Null before any server has responded. */
   readonly node: string | null;
-  /** Absolute path of its unix socket in the node. */
+  /** The absolute path of the server's Unix socket in the node. */
   readonly socket: string;
 }
 
-/** A chassis, and the node of the lab that it is. */
+/** A chassis, and the lab node on which it runs. */
 export interface ChassisPlace {
   readonly chassis: string;
   /** Null if no node has registered a chassis of this name. */
   readonly node: string | null;
-  /** False if the node is stopped, paused or unreachable, or if there is no such node. */
+  /** Whether the node is running. False if it is stopped, paused or unreachable, or if there is no such node. */
   readonly runs: boolean;
 }
 
@@ -39,7 +39,10 @@ export interface LogicalSwitch {
   readonly name: string;
   /** The name that the switch has in Neutron or Kubernetes. */
   readonly alias?: string;
-  /** From `other_config:subnet`, otherwise those of the router ports that it is connected to, e.g. `10.1.0.0/24`. */
+  /**
+   * The switch's subnets, e.g. `10.1.0.0/24`. They come from `other_config:subnet`, or else from the router ports that
+   * the switch is connected to.
+   */
   readonly subnets: readonly string[];
   readonly ports: readonly SwitchPort[];
   /**
@@ -51,11 +54,16 @@ export interface LogicalSwitch {
   readonly loadBalancers: readonly string[];
 }
 
-/**
- * `down`: it is bound, but ovn-controller has not installed its flows. `node-down`: both databases still say that it is
- * bound, but its node does not run. `unknown`: the Southbound does not respond.
- */
-export type PortState = 'up' | 'down' | 'node-down' | 'unbound' | 'disabled' | 'unknown';
+export type PortState =
+  | 'up'
+  // The port is bound, but ovn-controller has not installed its flows.
+  | 'down'
+  // Both databases still say that the port is bound, but its node does not run.
+  | 'node-down'
+  | 'unbound'
+  | 'disabled'
+  // The Southbound does not respond.
+  | 'unknown';
 
 export interface SwitchPort {
   readonly id: string;
@@ -72,11 +80,11 @@ export interface SwitchPort {
   readonly ips: readonly string[];
   readonly portSecurity: readonly string[];
   readonly options: Readonly<Record<string, string>>;
-  /** Name of the router port or switch port that it is connected to. That port may not exist. */
+  /** The name of the router port or switch port that this port is connected to. No port of that name needs to exist. */
   readonly peer: string | null;
-  /** For a child of a trunk: the name of the port through which it sends, and its VLAN there. */
+  /** Set for a port that sends through a parent port, with a VLAN tag, e.g. a container in a virtual machine. */
   readonly trunk?: { readonly parent: string; readonly tag: number };
-  /** For a localnet port: the nodes whose `ovn-bridge-mappings` have its network. */
+  /** For a localnet port: the nodes whose `ovn-bridge-mappings` include the port's physical network. */
   readonly mappedOn?: readonly string[];
   readonly boundTo: ChassisPlace | null;
   /** Null for an enabled port that no single chassis binds, e.g. of the type `router` or `localnet`. */
@@ -92,7 +100,7 @@ export interface LogicalRouter {
   /** Set for a gateway router, which exists on one chassis only (`options:chassis`). */
   readonly pinnedTo: ChassisPlace | null;
   readonly ports: readonly RouterPort[];
-  /** The connected ones first, then the static ones by prefix. */
+  /** The routes to directly connected subnets first, then the static routes by prefix. */
   readonly routes: readonly Route[];
   /** Highest priority first. */
   readonly policies: readonly RouterPolicy[];
@@ -106,9 +114,12 @@ export interface RouterPort {
   readonly name: string;
   readonly enabled: boolean;
   readonly mac: string;
-  /** Addresses with prefix length, e.g. `10.1.0.1/24`. */
+  /** The port's addresses with their prefix lengths, e.g. `10.1.0.1/24`. */
   readonly networks: readonly string[];
-  /** Name of the port of another router that it is connected to. A connection to a switch is in `SwitchPort.peer`. */
+  /**
+   * The name of the port of another router that this port is connected to. A connection to a switch is only recorded on
+   * the switch's side, in `SwitchPort.peer`.
+   */
   readonly peer: string | null;
   /** Its gateway chassis or HA chassis, highest priority first. Empty unless it is a distributed gateway port. */
   readonly gateways: readonly GatewayChassis[];
@@ -122,23 +133,24 @@ export interface RouterPort {
 export interface GatewayChassis extends ChassisPlace {
   readonly priority: number;
   /**
-   * `up` if any other chassis has a working BFD session with this one. Null if no responding chassis has a session with
-   * it.
+   * The state of the BFD (liveness) sessions that other chassis have with this one: `up` if any of them works. Null if
+   * no responding chassis has such a session.
    */
   readonly bfd: 'up' | 'down' | null;
 }
 
 export interface Route {
-  /** The id of the static route, or of the router port for a connected one. */
+  /** For a static route, the id of its row. For a connected route, the id of the router port. */
   readonly id: string;
   readonly kind: 'connected' | 'static';
   readonly prefix: string;
   /** An address, or `discard`. Null if there is none. */
   readonly nextHop: string | null;
+  /** The name of the outgoing router port, if the route has one. */
   readonly port: string | null;
-  /** `policy` is `src-ip`: the prefix matches the source of a packet. */
+  /** Whether the prefix matches a packet's source instead of its destination (`policy=src-ip`). */
   readonly bySource: boolean;
-  /** Empty for the main table. */
+  /** The name of the route table. Empty for the main table. */
   readonly table: string;
 }
 
@@ -163,14 +175,17 @@ export interface NatRule {
 
 export interface Acl {
   readonly id: string;
-  /** Empty if it has none. */
+  /** Empty if the ACL has no name. */
   readonly name: string;
   /** `from-lport`, `to-lport` */
   readonly direction: string;
   readonly priority: number;
   /** Lower tiers are evaluated first. */
   readonly tier: number;
-  /** A `from-lport` ACL with `options:apply-after-lb`. It is evaluated after all others of that direction. */
+  /**
+   * Whether this is a `from-lport` ACL with `options:apply-after-lb`, which is evaluated after all other ACLs of that
+   * direction.
+   */
   readonly afterLb: boolean;
   readonly match: string;
   /** `allow`, `allow-related`, `allow-stateless`, `drop`, `reject`, `pass` */

@@ -15,8 +15,8 @@ export interface DrillOptions {
   readonly limit: string;
 }
 
-/** The `quorate` command that undoes each fault, or null if there is none. */
-const undoCommands: Readonly<Record<DrillFault, string | null>> = {
+/** For each fault, the `quorate` subcommand that undoes it, or null if there is none. */
+const undoVerbByFault: Readonly<Record<DrillFault, string | null>> = {
   kill: 'start',
   pause: 'resume',
   cut: 'reconnect',
@@ -25,7 +25,7 @@ const undoCommands: Readonly<Record<DrillFault, string | null>> = {
 
 /**
  * Runs `quorate drill`: breaks a node while a client writes, and prints the measurements, even if a later step failed.
- * If the node stays broken, it offers on a terminal to restore it.
+ * If the node stays broken and the command runs on a terminal, it offers to repair the node.
  * @throws LabError 'input/*' before anything was broken; the error of the run; 'cancelled'
  */
 export async function runDrillCommand(cli: CliContext, lab: string, options: DrillOptions): Promise<void> {
@@ -33,31 +33,31 @@ export async function runDrillCommand(cli: CliContext, lab: string, options: Dri
   await requireEngine(cli);
   const { fault, target, restore = false, force = false } = options;
   const { runId } = await cli.client.call('lab.drill', { lab, fault, target, limit: timeoutSeconds, restore, force });
-  const printDrill = (measured: DrillView) => printResult(cli, 'drill', measured, () => formatDrillResult(measured));
-  // The measurements are valid even if the node could not be restored afterwards.
-  const printIfMeasured = ({ drill: measured }: RunView) => {
-    if (measured !== undefined && measured.outcome !== null) printDrill(measured);
+  const printDrill = (drillResult: DrillView) =>
+    printResult(cli, 'drill', drillResult, () => formatDrillResult(drillResult));
+  // The measurements are valid even if the node could not be repaired afterwards.
+  const printIfMeasured = ({ drill: drillResult }: RunView) => {
+    if (drillResult !== undefined && drillResult.outcome !== null) printDrill(drillResult);
   };
-  const { drill: measured } = await followRun(cli, runId, { keep: false, lines: false, failed: printIfMeasured });
-  if (measured === undefined) throw new LabError('internal', 'The run has no drill result.');
-  printDrill(measured);
-  await offerDrillRepair(cli, measured, runId);
+  const { drill: drillResult } = await followRun(cli, runId, { keep: false, lines: false, failed: printIfMeasured });
+  if (drillResult === undefined) throw new LabError('internal', 'The run has no drill result.');
+  printDrill(drillResult);
+  await offerDrillRepair(cli, drillResult, runId);
 }
 
 /** Prints how to repair the node that a drill has left broken. On a terminal, it offers to run the repair. */
 export async function offerDrillRepair(cli: CliContext, drill: DrillView, runId: string): Promise<void> {
-  const { lab, fault, target, restored, remedy } = drill;
-  if (restored || remedy.length === 0) return;
+  const { lab, fault, target, restored: wasRepaired, remedy: repairCommands } = drill;
+  if (wasRepaired || repairCommands.length === 0) return;
   const problem = fault === 'process' ? `The server on ${target.node} is down` : `${target.node} is still broken`;
-  const undoCommand = undoCommands[fault];
+  const undoVerb = undoVerbByFault[fault];
   // If the repair has only engine commands, and none inside a node, one `quorate` command does it all.
-  const hasSingleUndoCommand = undoCommand !== null && remedy.every(({ on }) => on === 'engine');
-  // `willReturnActive` is true if the node would come back as a second primary when it is only started.
-  const instructions = hasSingleUndoCommand
-    ? `${problem}: \`quorate ${undoCommand} ${lab} ${target.node}\` brings it back.`
+  const isUndoVerbEnough = undoVerb !== null && repairCommands.every(({ on }) => on === 'engine');
+  const instructions = isUndoVerbEnough
+    ? `${problem}: \`quorate ${undoVerb} ${lab} ${target.node}\` brings it back.`
     : [
         `${problem}. Run these commands to bring it back${willReturnActive(drill) ? ' as a follower (only starting it causes a split brain)' : ''}:`,
-        ...remedy.map(({ on, line }) => `  ${on}$ ${line}`),
+        ...repairCommands.map(({ on, line }) => `  ${on}$ ${line}`),
       ].join('\n');
   printNote(cli, instructions);
   const isInteractive = !cli.json && cli.stdin.isTTY && cli.stderr.isTTY;
@@ -68,11 +68,10 @@ export async function offerDrillRepair(cli: CliContext, drill: DrillView, runId:
 
 /** Formats the result of a drill. Times are in seconds after the fault. */
 export function formatDrillResult(drill: DrillView): readonly string[] {
-  // `way` is the route of the canary's writes.
-  // `laps` are the milestones of the recovery.
-  // `left` describes the canary's rows that could not be removed.
-  // `path` is the result of pings between two workloads.
-  const { fault, target, way, database, at: faultAt, laps, writes, canary, outcome, left, path } = drill;
+  const { fault, target, database, at: faultAt, writes, outcome } = drill;
+  const { way: writeRoute, laps: events, left: leftoverRowsNote, path: workloadPings } = drill;
+  const { from: canaryNode, every: writeIntervalMs } = drill.canary;
+  const { led: wasTargetLeader } = target;
   const unacknowledgedLines =
     writes.unacknowledged === null || writes.unacknowledged === 0
       ? []
@@ -80,42 +79,46 @@ export function formatDrillResult(drill: DrillView): readonly string[] {
           `${writes.unacknowledged} ${writes.unacknowledged === 1 ? 'write exists that was' : 'writes exist that were'} never acknowledged.`,
         ];
   const pingLines =
-    path === null || faultAt === null
+    workloadPings === null || faultAt === null
       ? []
       : [
-          `Data path during the drill: ${path.answered} of ${path.sent} pings from ${path.from} to ${path.to} were answered.`,
-          ...(path.gap === undefined ? [] : [`Longest time without an answer: ${(path.gap / 1000).toFixed(1)} s.`]),
+          `Data path during the drill: ${workloadPings.answered} of ${workloadPings.sent} pings from ${workloadPings.from} to ${workloadPings.to} were answered.`,
+          ...(workloadPings.gap === undefined
+            ? []
+            : [`Longest time without an answer: ${(workloadPings.gap / 1000).toFixed(1)} s.`]),
         ];
   const hasTimedOut = outcome === 'limit';
-  const role = target.led ? `leads ${database}` : `does not lead ${database}`;
+  const role = wasTargetLeader ? `leads ${database}` : `does not lead ${database}`;
   const when = faultAt === null ? '' : `, ${new Date(faultAt).toISOString()}`;
-  const routeText = way === undefined ? '' : ` over ${way}`;
+  const routeText = writeRoute === undefined ? '' : ` over ${writeRoute}`;
   const longestGapText =
     writes.longestGap === null
       ? ''
       : `; longest time without an acknowledged write: ${formatAsSeconds(writes.longestGap)}`;
   return [
-    `${fault} ${target.node} (${role})${when}; ${canary.from} writes every ${canary.every} ms${routeText}`,
-    ...laps.map(({ ms, title }) => `${formatAsSeconds(ms).padStart(9)}  ${title}`),
+    `${fault} ${target.node} (${role})${when}; ${canaryNode} writes every ${writeIntervalMs} ms${routeText}`,
+    ...events.map(({ ms, title }) => `${formatAsSeconds(ms).padStart(9)}  ${title}`),
     formatOutcome(drill),
     `${writes.attempted} writes: ${writes.acknowledged} acknowledged, ${writes.failed} failed${longestGapText}`,
     ...formatLostWrites(drill),
     ...unacknowledgedLines,
     ...pingLines,
     ...(hasTimedOut && writes.why !== null ? [`Last failed write: ${writes.why}`] : []),
-    ...(left === null ? [] : [`${left} The next drill removes them.`]),
+    ...(leftoverRowsNote === null ? [] : [`${leftoverRowsNote} The next drill removes them.`]),
   ];
 }
 
 /**
- * Formats the acknowledged writes that were lost. The canary loses few, so each is listed. A client on a disconnected
- * node can lose hundreds, so those are summarised per client.
+ * Formats the acknowledged writes that were lost. The canary loses few, so each is listed. A drill can also run a
+ * client on each node. One on a disconnected node can lose hundreds, so those are summarised per client.
  */
 function formatLostWrites({ writes: { lost }, clients = [] }: DrillView): readonly string[] {
   if (lost === null) return ['It is unknown whether acknowledged writes were lost, because they could not be checked.'];
   if (lost.length === 0) return ['No acknowledged write was lost.'];
-  // A lost write of the canary has no `node`. `n` is the write's number in its series.
-  const canaryLosses = lost.flatMap(({ node, n, ms }) => (node === undefined ? [`${n} (${formatAsSeconds(ms)})`] : []));
+  // A lost write names the `node` of its client, unless it is the canary's.
+  const canaryLosses = lost.flatMap(({ node, n: writeNumber, ms }) =>
+    node === undefined ? [`${writeNumber} (${formatAsSeconds(ms)})`] : [],
+  );
   const clientLosses = clients.flatMap(({ node, acknowledged }) => {
     const times = lost.flatMap((write) => (write.node === node ? [formatAsSeconds(write.ms)] : []));
     const when = times.length === 1 ? `at ${times[0]}` : `between ${times[0]} and ${times.at(-1)}`;

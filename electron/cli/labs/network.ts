@@ -9,6 +9,7 @@ export interface TraceOptions {
   readonly udp?: string;
   readonly source?: string;
   readonly rules?: true;
+  /** Also sends a real packet. */
   readonly send?: true;
   readonly verbose?: true;
 }
@@ -37,13 +38,13 @@ export async function runTraceCommand(
     },
     cli.signal,
   );
-  // `sent` is the result of the real packet of `--send`, or null if none was sent.
-  const { simulation, hops, answer: replyHops, headline, sent } = result;
+  const { simulation, hops, answer: replyHops, headline, sent: realPacket } = result;
   const formatHops = (path: readonly TraceHop[]) =>
     formatTable(path.map((hop) => [hopStateSymbols[hop.state], hop.name, describeHopKind(hop), hop.text]));
   const formatReply = () => {
     if (replyHops.length === 0) return [];
-    if (findStoppingHop(replyHops) === undefined) return ['The answer gets back.'];
+    const doesReplyArrive = findStoppingHop(replyHops) === undefined;
+    if (doesReplyArrive) return ['The answer gets back.'];
     return ['The answer:', ...formatHops(replyHops)];
   };
   printResult(cli, 'trace', result, () => [
@@ -51,11 +52,12 @@ export async function runTraceCommand(
     ...formatHops(hops),
     ...formatReply(),
     `${headline} (simulated).`,
-    ...(sent === null ? [] : [sent.text]),
+    ...(realPacket === null ? [] : [realPacket.text]),
     ...listTraceWarnings([...hops, ...replyHops]),
     ...(result.rulesMayDiffer ? ['`--rules` checks whether the rules would let it through.'] : []),
   ]);
-  return result.verdict === 'works' && (sent === null || sent.arrived === true) ? 0 : 1;
+  const isRealPacketLost = realPacket !== null && realPacket.arrived !== true;
+  return result.verdict === 'works' && !isRealPacketLost ? 0 : 1;
 }
 
 const describeHopKind = ({ kind, node }: TraceHop) => (node === null ? kind : `${kind} on ${node}`);
@@ -64,8 +66,9 @@ const describeHopKind = ({ kind, node }: TraceHop) => (node === null ? kind : `$
 function parsePacketOptions({ tcp, udp }: TraceOptions): Pick<TraceInput, 'protocol' | 'port'> {
   const [protocol, portText] = tcp === undefined ? (['udp', udp] as const) : (['tcp', tcp] as const);
   if (portText === undefined) return { protocol: 'icmp' };
-  const port = /^\d+$/.test(portText) ? Number(portText) : 0;
-  if (port < 1 || port > 65_535)
+  const port = Number(portText);
+  const isValidPort = /^\d+$/.test(portText) && port >= 1 && port <= 65_535;
+  if (!isValidPort)
     throw new LabError('input/invalid', `"${portText}" is not a valid port.`, {
       field: protocol,
       fix: 'Use a number from 1 to 65535.',

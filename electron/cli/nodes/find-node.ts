@@ -7,7 +7,7 @@ import { requireEngine, printNote, type CliContext, type EngineCliContext } from
 /**
  * Resolves node arguments, which are names or roles such as `leader`, to node names. Prints to stderr which node each
  * role resolved to.
- * @param port if a database has this port, the roles refer to that database
+ * @param port if one of the lab's databases listens on this port, the roles refer to that database
  * @throws LabError 'input/*' | 'engine/*'
  */
 export async function resolveNodeArguments(
@@ -32,12 +32,14 @@ export async function resolveNodeArgument<Arg extends string | undefined>(
   lab: string,
   nodeArg: Arg,
 ): Promise<string | Arg> {
-  return nodeArg === undefined ? nodeArg : ((await resolveNodeArguments(cli, lab, [nodeArg]))[0] ?? nodeArg);
+  if (nodeArg === undefined) return nodeArg;
+  const [nodeName] = await resolveNodeArguments(cli, lab, [nodeArg]);
+  return nodeName ?? nodeArg;
 }
 
 /**
- * Resolves a node argument to a running node, for commands that attach to a node's streams and have only the engine. A
- * backend is started only if the argument is a role.
+ * Resolves a node argument to a running node, for commands that normally need no backend because they only talk to the
+ * engine. A backend is started only if the argument is a role.
  * @throws LabError 'input/*' | 'node/not-running' | 'engine/*'
  */
 export async function resolveRunningNode(
@@ -47,9 +49,6 @@ export async function resolveRunningNode(
 ): Promise<FoundNode> {
   const isName =
     isNumberedNodeName(nodeArg) || (await requireLabNodes(engine, lab)).some(({ node }) => node === nodeArg);
-  return requireRunningNode(
-    engine,
-    lab,
-    isName ? nodeArg : await withBackend((cli) => resolveNodeArgument(cli, lab, nodeArg)),
-  );
+  const nodeName = isName ? nodeArg : await withBackend((cli) => resolveNodeArgument(cli, lab, nodeArg));
+  return requireRunningNode(engine, lab, nodeName);
 }

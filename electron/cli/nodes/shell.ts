@@ -7,11 +7,11 @@ import { resolveNodeArgument } from './find-node.ts';
 import { requireRunningNode } from '../../engines/nodes/running-node.ts';
 
 /**
- * Runs `quorate shell`: opens a login shell on a node in the current terminal, with the terminal's size and in raw
- * mode, so that the shell gets every key. Returns the shell's exit code.
+ * Runs `quorate shell`: opens a login shell on a node in the current terminal. The terminal is in raw mode, so that the
+ * shell gets every key. Returns the shell's exit code.
  * @throws LabError 'input/invalid' without a terminal, 'node/not-running' if the node stopped while the shell was open
  */
-export async function runShellCommand(cli: CliContext, lab: string, nodeName: string): Promise<number> {
+export async function runShellCommand(cli: CliContext, lab: string, nodeArg: string): Promise<number> {
   const { stdin, stdout } = cli;
   if (!stdin.isTTY && isInWindowsConsole())
     throw new LabError('input/invalid', "The desktop app's `quorate` cannot pass keys to a shell on Windows.", {
@@ -19,28 +19,28 @@ export async function runShellCommand(cli: CliContext, lab: string, nodeName: st
     });
   if (!stdin.isTTY || !stdout.isTTY)
     throw new LabError('input/invalid', '`quorate shell` needs a terminal.', {
-      fix: `\`quorate exec ${lab} ${nodeName} -- COMMAND\``,
+      fix: `\`quorate exec ${lab} ${nodeArg} -- COMMAND\``,
     });
   await requireEngine(cli);
-  const node = await requireRunningNode(cli.engine, lab, await resolveNodeArgument(cli, lab, nodeName));
-  const attached = await cli.engine.attach(node.id, ['bash', '-l'], {
+  const node = await requireRunningNode(cli.engine, lab, await resolveNodeArgument(cli, lab, nodeArg));
+  const shellProcess = await cli.engine.attach(node.id, ['bash', '-l'], {
     tty: true,
     cols: stdout.columns,
     rows: stdout.rows,
     environment: { TERM: process.env.TERM ?? 'xterm-256color', LANG: 'C.UTF-8', ...historyEnvironment },
   });
-  const resize = () => void attached.resize(stdout.columns, stdout.rows);
-  const hangUp = () => void attached.kill();
+  const resize = () => void shellProcess.resize(stdout.columns, stdout.rows);
+  const hangUp = () => void shellProcess.kill();
   stdin.setRawMode(true);
-  stdin.on('data', (bytes: Buffer) => attached.write(bytes));
+  stdin.on('data', (bytes: Buffer) => shellProcess.write(bytes));
   stdout.on('resize', resize);
   cli.signal.addEventListener('abort', hangUp);
-  pipeCommandOutput(attached, stdout, null);
+  pipeCommandOutput(shellProcess, stdout, /* stderr */ null);
   try {
-    const code = await new Promise<number | null>((resolve) => attached.onEnd(resolve));
-    if (code === null && !cli.signal.aborted)
-      throw new LabError('node/not-running', `${node.node} stopped while the shell was open.`);
-    return code ?? 0;
+    const exitCode = await new Promise<number | null>((resolve) => shellProcess.onEnd(resolve));
+    const hasNodeStopped = exitCode === null && !cli.signal.aborted;
+    if (hasNodeStopped) throw new LabError('node/not-running', `${node.node} stopped while the shell was open.`);
+    return exitCode ?? 0;
   } finally {
     cli.signal.removeEventListener('abort', hangUp);
     stdout.off('resize', resize);

@@ -3,11 +3,11 @@ import { basename } from 'node:path';
 import { isRecipeYamlPath } from '../../core/recipe-folders/storage/folder-files.ts';
 
 /** Whether an argument is a path rather than the name of a recipe. Recipe names contain neither dots nor slashes. */
-export const isPathArgument = (target: string): boolean => /[./\\]/.test(target);
+export const isPathArgument = (argument: string): boolean => /[./\\]/.test(argument);
 
 /** Whether an argument names a recipe folder (or its `recipe.yaml`), rather than a recipe's name or a lab file. */
-export const isRecipeFolder = (target: string): boolean =>
-  isPathArgument(target) && (isFolder(target) || isRecipeYamlPath(basename(target)));
+export const isRecipeFolder = (argument: string): boolean =>
+  isPathArgument(argument) && (isFolder(argument) || isRecipeYamlPath(basename(argument)));
 
 /** Whether the path exists and is a directory. */
 export function isFolder(path: string): boolean {

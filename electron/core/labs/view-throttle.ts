@@ -1,25 +1,29 @@
-/** One frame of a screen. The first of several changes is sent immediately, the others together after this time. */
+/** The duration of one frame on screen. After a view is sent, further changes wait this long and go out together. */
 const frameMs = 16;
 /** The longest pause after a view that was slow to build. */
 const maxPauseMs = 200;
 /**
- * The interval between views that no watcher uses. They are still built, since they start probes and time how long a
- * problem persists.
+ * The interval between views that no watcher uses. Such views are still built, because building one starts probes and
+ * tracks how long each problem has lasted.
  */
 const unusedIntervalMs = 100;
 
-/**
- * How the next view is used. `shown`: watchers follow every change. `awaited`: a watcher waits for just this one.
- * `unused`: all watchers will skip it.
- */
-export type ViewDemand = 'shown' | 'awaited' | 'unused';
+/** What the watchers (the subscribers to a lab's view) do with the next view. */
+export type ViewDemand =
+  // Watchers follow every change.
+  | 'shown'
+  // A watcher waits for just this one view.
+  | 'awaited'
+  // All watchers will skip it.
+  | 'unused';
 
 /** Throttles how often a lab's view is built and sent. */
 export class ViewThrottle {
   #timer: NodeJS.Timeout | undefined;
-  #dueAt = Number.POSITIVE_INFINITY;
-  /** The earliest time for the next `shown` view. */
-  #earliestShownAt = Number.NEGATIVE_INFINITY;
+  /** When the timer fires. Infinite while no view is scheduled. */
+  #timerDueAt = Number.POSITIVE_INFINITY;
+  /** The earliest time for the next view, unless it is `awaited`. */
+  #throttledUntil = Number.NEGATIVE_INFINITY;
 
   constructor(private readonly send: () => void) {}
 
@@ -27,33 +31,31 @@ export class ViewThrottle {
   schedule(demand: ViewDemand): void {
     const now = performance.now();
     const dueAt = {
-      shown: this.#earliestShownAt,
+      shown: this.#throttledUntil,
       awaited: now,
-      unused: Math.max(this.#earliestShownAt, now + unusedIntervalMs),
+      unused: Math.max(this.#throttledUntil, now + unusedIntervalMs),
     }[demand];
-    if (dueAt >= this.#dueAt) return;
+    if (dueAt >= this.#timerDueAt) return;
     this.cancel();
-    if (demand === 'shown' && dueAt <= now) return this.#send();
-    this.#dueAt = dueAt;
-    this.#timer = setTimeout(() => this.#send(), dueAt - now);
+    if (demand === 'shown' && dueAt <= now) return this.#sendAndThrottle();
+    this.#timerDueAt = dueAt;
+    this.#timer = setTimeout(() => this.#sendAndThrottle(), dueAt - now);
   }
 
   cancel(): void {
     clearTimeout(this.#timer);
-    this.#dueAt = Number.POSITIVE_INFINITY;
+    this.#timerDueAt = Number.POSITIVE_INFINITY;
   }
 
-  #send(): void {
+  #sendAndThrottle(): void {
     const startedAt = performance.now();
-    this.#dueAt = Number.POSITIVE_INFINITY;
-    this.#earliestShownAt = startedAt + frameMs;
+    this.#timerDueAt = Number.POSITIVE_INFINITY;
+    this.#throttledUntil = startedAt + frameMs;
     this.send();
-    // The view of a large lab can take longer than a frame. Pause after it, so that the nodes' responses are still read
-    // in time.
+    // Building the view of a large lab can take longer than a frame. Pause after it, so that the event loop has time to
+    // read the nodes' responses.
     const elapsedMs = performance.now() - startedAt;
-    this.#earliestShownAt = Math.max(
-      this.#earliestShownAt,
-      startedAt + elapsedMs + Math.min(2 * elapsedMs, maxPauseMs),
-    );
+    const pauseMs = Math.min(2 * elapsedMs, maxPauseMs);
+    this.#throttledUntil = Math.max(this.#throttledUntil, startedAt + elapsedMs + pauseMs);
   }
 }

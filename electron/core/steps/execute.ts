@@ -13,12 +13,6 @@ import { doesCommandSucceed, undoStep } from './undo-step.ts';
  * Executes all steps of a run's record that are not done yet, in order. If a step fails, the record stores its error
  * and the later steps do not start. Containers and networks from an earlier attempt are found by their labels, and are
  * not created again.
- *
- * Three flags of a `commands` step change how it runs:
- * - `runsWithPrevious`: the step runs in parallel with the previous step.
- * - `asNodesStart`: the step begins while the previous `nodes` step is still starting nodes.
- * - `noWayBack.mustFinish`: from this step until the next wait, cancellation is ignored, so that the change is not left
- *   half done.
  * @throws LabError of the failed step, or 'cancelled'
  */
 export async function executeSteps(
@@ -37,27 +31,30 @@ export async function executeSteps(
   const cancellableExecution = await openExecution(record, deps, options);
   let execution = cancellableExecution;
   const pending = record.steps.slice(options.from).filter(({ state }) => state !== 'done' && state !== 'skipped');
-  for (let current = pending.shift(); current !== undefined; current = pending.shift()) {
-    const mustFinish = current.step.kind === 'commands' && current.step.noWayBack?.mustFinish === true;
-    if (current.step.kind === 'wait') execution = cancellableExecution;
+  for (let currentRecord = pending.shift(); currentRecord !== undefined; currentRecord = pending.shift()) {
+    // From a step that must finish until the next wait, cancellation is ignored. Otherwise the change could be left
+    // half done.
+    const mustFinish = currentRecord.step.kind === 'commands' && currentRecord.step.noWayBack?.mustFinish === true;
+    if (currentRecord.step.kind === 'wait') execution = cancellableExecution;
     else if (mustFinish && !execution.signal.aborted)
       execution = { ...cancellableExecution, signal: new AbortController().signal };
-    const [nextStep] = pending;
-    if (current.step.kind === 'nodes' && nextStep?.step.kind === 'commands' && nextStep.step.asNodesStart === true) {
+    const [nextRecord] = pending;
+    if (
+      currentRecord.step.kind === 'nodes' &&
+      nextRecord?.step.kind === 'commands' &&
+      nextRecord.step.asNodesStart === true
+    ) {
       pending.shift();
-      await runAsNodesStart(current, [nextStep, ...takeParallelSteps(pending)], execution, options.onStep);
+      await runWhileNodesStart(currentRecord, [nextRecord, ...takeParallelSteps(pending)], execution, options.onStep);
       continue;
     }
     await waitForAll(
-      [current, ...takeParallelSteps(pending)].map((step) => runAndRecordStep(step, execution, options.onStep)),
+      [currentRecord, ...takeParallelSteps(pending)].map((step) => runAndRecordStep(step, execution, options.onStep)),
     );
   }
 }
 
-/**
- * Removes and returns the leading steps that are marked `runsWithPrevious`, i.e. that run in parallel with the previous
- * step.
- */
+/** Removes and returns the leading steps that run in parallel with their previous step. */
 function takeParallelSteps(pending: StepRecord[]): readonly StepRecord[] {
   const firstSequential = pending.findIndex(
     ({ step }) => !(step.kind === 'commands' && step.runsWithPrevious === true),
@@ -67,25 +64,26 @@ function takeParallelSteps(pending: StepRecord[]): readonly StepRecord[] {
 
 /**
  * Runs a `nodes` step and `commands` steps in parallel. The `commands` steps begin as soon as the first node is
- * running, and each of their chains waits for its own node through `execution.starting`. Returns or throws only when
- * all steps have ended.
+ * running, and each of their chains waits for its own node through `execution.pendingNodeStarts`. Returns or throws
+ * only when all steps have ended.
  */
-async function runAsNodesStart(
+async function runWhileNodesStart(
   nodesStep: StepRecord,
   commandSteps: readonly StepRecord[],
   execution: ExecutionContext,
-  onStep: ((step: StepRecord) => void) | undefined,
+  onStepEnded: ((step: StepRecord) => void) | undefined,
 ): Promise<void> {
   const names = nodesStep.step.kind === 'nodes' ? nodesStep.step.nodes.map(({ node }) => node) : [];
   for (const name of names) execution.starting.set(name, deferred());
   const starts = [...execution.starting.values()];
-  // When the `nodes` step ends, every node that it has not started resolves to false.
-  const nodesStepEnded = runAndRecordStep(nodesStep, execution, onStep).finally(() =>
+  // Each start resolves to whether its node was started. When the `nodes` step ends, the remaining ones have failed.
+  const nodesStepEnded = runAndRecordStep(nodesStep, execution, onStepEnded).finally(() =>
     starts.forEach((start) => start.resolve(false)),
   );
   // If no node starts, skip the commands. The `nodes` step reports the error.
-  const commandStepsEnded = Promise.any(starts.map(({ promise }) => promise.then(throwUnlessStarted))).then(
-    () => waitForAll(commandSteps.map((step) => runAndRecordStep(step, execution, onStep))),
+  const firstNodeStarted = Promise.any(starts.map(({ promise }) => promise.then(throwUnlessStarted)));
+  const commandStepsEnded = firstNodeStarted.then(
+    () => waitForAll(commandSteps.map((step) => runAndRecordStep(step, execution, onStepEnded))),
     () => undefined,
   );
   try {
@@ -106,7 +104,7 @@ function throwUnlessStarted(isStarted: boolean): void {
 async function runAndRecordStep(
   stepRecord: StepRecord,
   execution: ExecutionContext,
-  onStep: ((step: StepRecord) => void) | undefined,
+  onStepEnded: ((step: StepRecord) => void) | undefined,
 ): Promise<void> {
   markStarted(stepRecord);
   stepRecord.error = null;
@@ -116,49 +114,50 @@ async function runAndRecordStep(
     if (execution.signal.aborted) throw new LabError('cancelled', 'Cancelled.');
     await runStep(stepRecord, execution);
     markEnded(stepRecord);
-    if (stepRecord.commands.length > 0 && stepRecord.commands.every(({ state }) => state === 'skipped'))
-      stepRecord.state = 'skipped';
+    const { commands } = stepRecord;
+    const wereAllCommandsSkipped = commands.length > 0 && commands.every(({ state }) => state === 'skipped');
+    if (wereAllCommandsSkipped) stepRecord.state = 'skipped';
   } catch (thrown) {
     const error = asCancelled(thrown, execution.signal);
     markEnded(stepRecord, error);
     stepRecord.error = toWireError(error);
     throw error;
   } finally {
-    onStep?.(stepRecord);
+    onStepEnded?.(stepRecord);
     execution.notifyChange();
   }
 }
 
 /**
- * Undoes the steps of a record, newest first, and stops at a step that is irreversible (`noWayBack`). If the undo of
- * one step fails, the earlier steps are still undone.
+ * Undoes the steps of a record, newest first, and stops at a step that is irreversible. If the undo of one step fails,
+ * the earlier steps are still undone.
  * @param scope `at once` undoes only the steps that must be undone right after a failure, without asking the user
- * @param from the index of the earliest step to undo
  * @returns the steps that could not be undone, with the reason
  */
 export async function undoExecution(
   record: ExecutionRecord,
   deps: ExecutionDeps,
-  changed: () => void,
+  onChange: () => void,
   scope: 'all' | 'at once' = 'all',
-  from = 0,
+  firstStepIndex = 0,
 ): Promise<readonly { readonly step: string; readonly why: string }[]> {
-  // A step has started if it has left the state `todo`, or has created objects (`createdNames`). `isFinal` marks a step
-  // of an earlier plan, which is never undone.
+  const hasStarted = ({ state, createdNames }: StepRecord) => state !== 'todo' || createdNames.length > 0;
   const startedSteps = record.steps
-    .slice(from)
-    .filter(({ state, createdNames, isFinal }) => !isFinal && (state !== 'todo' || createdNames.length > 0));
-  // A step for which `undoesAtOnce` is true is undone in either scope, unless it is undone already. Any other step is
-  // only undone in the scope `all`.
-  const needsUndo = ({ step, isUndone }: StepRecord) => (undoesAtOnce(step) ? !isUndone : scope === 'all');
+    .slice(firstStepIndex)
+    .filter((stepRecord) => !stepRecord.isFinal && hasStarted(stepRecord));
+  const needsUndo = ({ step, isUndone }: StepRecord) => {
+    // Such a step is undone in either scope, but only once.
+    if (undoesImmediatelyOnFailure(step)) return !isUndone;
+    return scope === 'all';
+  };
   if (scope === 'at once' && !startedSteps.some(needsUndo)) return [];
-  const execution = await openExecution(record, deps, { signal: new AbortController().signal, changed });
+  const execution = await openExecution(record, deps, { signal: new AbortController().signal, changed: onChange });
   const failures: { step: string; why: string }[] = [];
   for (const stepRecord of startedSteps.toReversed()) {
-    const noWayBack = stepRecord.step.kind === 'commands' ? stepRecord.step.noWayBack : undefined;
+    const irreversible = stepRecord.step.kind === 'commands' ? stepRecord.step.noWayBack : undefined;
     const isReconnect = stepRecord.step.kind === 'node' && stepRecord.step.action === 'reconnect';
     // A completed reconnect is irreversible too, because clients may have reached the node since.
-    if ((noWayBack !== undefined || isReconnect) && stepRecord.state === 'done') break;
+    if ((irreversible !== undefined || isReconnect) && stepRecord.state === 'done') break;
     try {
       if (needsUndo(stepRecord) && (await undoStep(stepRecord, execution))) {
         stepRecord.isUndone = true;
@@ -168,16 +167,16 @@ export async function undoExecution(
     } catch (thrown) {
       failures.push({ step: stepRecord.step.id, why: record.secrets.mask(toWireError(thrown).message) });
     }
-    changed();
-    // After an irreversible step that did not complete, undo earlier steps only if its command `hadNoEffect` succeeds,
-    // which proves that it changed nothing.
-    if (noWayBack !== undefined && !(await doesCommandSucceed(noWayBack.hadNoEffect, execution))) break;
+    onChange();
+    // An irreversible step that did not complete may still have had its effect. Undo earlier steps only if its check
+    // proves that it changed nothing.
+    if (irreversible !== undefined && !(await doesCommandSucceed(irreversible.hadNoEffect, execution))) break;
   }
   return failures;
 }
 
 /** Whether a step is undone right after a failure, without asking the user. */
-const undoesAtOnce = (step: Step) =>
+const undoesImmediatelyOnFailure = (step: Step) =>
   (step.kind === 'commands' && step.undoAtOnce === true) || (step.kind === 'node' && step.undo !== undefined);
 
 /**

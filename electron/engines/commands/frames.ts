@@ -5,7 +5,8 @@ const maxHeaderBytes = 64;
 const maxPayloadBytes = 16 * 1024 * 1024;
 
 /**
- * Encodes a frame of the protocol that the Perl programs in nodes speak: a line `TYPE ID LENGTH`, then that many bytes.
+ * Encodes a frame of the protocol that Quorate's Perl programs in the nodes use: a line `TYPE ID LENGTH`, then that
+ * many bytes.
  */
 export function encodeFrame(type: string, id: number, bytes: Uint8Array = new Uint8Array(0)): Buffer {
   return Buffer.concat([Buffer.from(`${type} ${id} ${bytes.length}\n`), bytes]);
@@ -14,12 +15,12 @@ export function encodeFrame(type: string, id: number, bytes: Uint8Array = new Ui
 /** Decodes the frames of `encodeFrame` from chunks, which can end anywhere in a frame. */
 export class FrameReader {
   #unparsed: Buffer = Buffer.alloc(0);
-  /** The frame that is being streamed in pieces, and how many of its bytes are still to come. */
+  /** The frame that is being streamed in pieces. Between streamed frames, no bytes remain. */
   #streamedFrame = { id: 0, missing: 0 };
 
   /**
-   * @param streamedType a frame type whose payload is passed on in pieces as it arrives, which avoids copying it. By
-   *   default, no type is streamed
+   * @param streamedType a frame type whose payload is passed on in pieces as it arrives, which avoids copying it. The
+   *   default matches no type
    */
   constructor(
     private readonly onFrame: (type: string, id: number, bytes: Buffer) => void,
@@ -27,9 +28,8 @@ export class FrameReader {
   ) {}
 
   /**
-   * Consumes a chunk, and calls `onFrame` for each frame that is now complete. Each round of the loop first passes on
-   * any outstanding payload of a streamed frame, and then parses the next header, e.g. `O 3 120`.
-   * @returns null, or on a protocol error the text that was received instead of a frame
+   * Consumes a chunk, and calls `onFrame` for each frame that is now complete, and for each piece of a streamed frame.
+   * @returns null if the input is valid so far. On a protocol error, the text that was received instead of a header
    */
   feed(chunk: Uint8Array): string | null {
     const bytes = Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length);
@@ -43,7 +43,10 @@ export class FrameReader {
       }
       const headerEnd = this.#unparsed.indexOf(newlineByte);
       // Wait for the rest of the header, unless the text is already too long to be one.
-      if (headerEnd < 0) return this.#unparsed.length < maxHeaderBytes ? null : this.#unparsed.toString();
+      if (headerEnd < 0) {
+        const mayBecomeHeader = this.#unparsed.length < maxHeaderBytes;
+        return mayBecomeHeader ? null : this.#unparsed.toString();
+      }
       const header = this.#unparsed.toString('utf8', 0, headerEnd);
       const [, type, id, length] = /^([A-Z]) (\d+) (\d+)$/.exec(header) ?? [];
       if (type === undefined || Number(length) > maxPayloadBytes) return header;

@@ -13,17 +13,24 @@ export interface TypedCommand {
   readonly text: string;
 }
 
-/** Called when the user starts a command. It can return a function to be called when the command ends. */
-export type OnTyped = (command: TypedCommand) => ReturnType<OnCommand>;
+/** Called when the user starts a command. */
+export type OnTyped = (command: TypedCommand) => CommandEndListener;
+
+/** The function to call when a command ends, or null if its end is of no interest. */
+type CommandEndListener = ReturnType<OnCommand>;
 
 /** A terminal whose shell waits for a command. */
 export interface IdleShell {
-  /** The key with which a page opened the terminal. */
+  /** The key with which the user interface opened the terminal. */
   readonly key: string;
+  /** Types commands into the shell. */
   readonly typist: Pick<TerminalTypist, 'type'>;
 }
 
-/** The time for a page to open a terminal, or for a command in it to end. */
+/**
+ * How long to wait for an idle shell: the time for the user interface to open a terminal, or for a command in it to
+ * end.
+ */
 const idleTimeoutMs = 8000;
 
 /**
@@ -35,7 +42,7 @@ export class LabShells {
   readonly #listeners = new Set<{ readonly lab: string; readonly onTyped: OnTyped }>();
   readonly #idleWaiters = new Set<() => void>();
   readonly #nodeIds = new WeakMap<Terminal, string>();
-  /** For each terminal, the last write of the shared variables into its node. */
+  /** For each terminal, the latest write of the shared variables into the terminal's node. */
   readonly #lastVariablesWrite = new WeakMap<Terminal, Promise<void>>();
 
   constructor(
@@ -45,7 +52,7 @@ export class LabShells {
     this.#sharedVariables = new SharedShellVariables(engine);
   }
 
-  /** Calls back with each command that the user starts in a lab. Returns a function that unsubscribes. */
+  /** Calls `onTyped` with each command that the user starts in a lab. Returns a function that unsubscribes. */
   watch(lab: string, onTyped: OnTyped): () => void {
     const listener = { lab, onTyped };
     this.#listeners.add(listener);
@@ -63,7 +70,7 @@ export class LabShells {
   }
 
   /**
-   * Waits for a terminal on a node whose shell is at its prompt. Null if there is none within 8 s, or if the wait is
+   * Waits until a terminal of the node has a shell at its prompt. Returns null after a timeout, or if the wait is
    * cancelled.
    */
   async waitForIdleShell(lab: string, node: string, signal: AbortSignal): Promise<IdleShell | null> {
@@ -89,11 +96,13 @@ export class LabShells {
   }
 
   /**
-   * Returns the keys of a node's terminals in which the user is running a program, such as an editor. A walkthrough's
-   * own command does not count, since the next one can be typed ahead.
+   * Returns the keys of a node's terminals in which the user is running a program, such as an editor. A command that a
+   * walkthrough has started does not count, since the walkthrough's next command can be typed ahead.
    */
   listBusyTerminalKeys(lab: string, node: string): readonly string[] {
-    const busy = this.listTerminals(lab).filter((one) => one.node === node && one.typist.commands.isOccupied);
+    const busy = this.listTerminals(lab).filter(
+      (terminal) => terminal.node === node && terminal.typist.commands.isOccupied,
+    );
     return busy.map(({ key }) => key);
   }
 
@@ -104,7 +113,7 @@ export class LabShells {
   }
 
   /** Called when the user starts a command. */
-  onCommandStarted({ lab, terminalId, node }: Terminal, text: string): ReturnType<OnCommand> {
+  onCommandStarted({ lab, terminalId, node }: Terminal, text: string): CommandEndListener {
     const listeners = [...this.#listeners].filter((listener) => listener.lab === lab);
     const endListeners = listeners.flatMap(({ onTyped }) => onTyped({ terminalId, node, text }) ?? []);
     return endListeners.length === 0 ? null : (end) => endListeners.forEach((onEnd) => onEnd(end));
@@ -122,7 +131,8 @@ export class LabShells {
       .catch((thrown: unknown) => {
         const { code, message } = toWireError(thrown);
         // A node that has just stopped needs no notice, because its next shell gets the variables.
-        if (terminal.state === 'open' && !['node/not-running', 'engine/not-found'].includes(code))
+        const hasNodeStopped = ['node/not-running', 'engine/not-found'].includes(code);
+        if (terminal.state === 'open' && !hasNodeStopped)
           terminal.printNotice(`The variables of the walkthrough could not be set in this shell: ${message}`);
       });
     this.#lastVariablesWrite.set(terminal, writing);

@@ -33,10 +33,10 @@ import {
 } from './server-state.ts';
 import { adoptSettings, readSettingsStep } from './new-standby.ts';
 
-/** The name of the clients' role and of their database. */
+/** The name of the PostgreSQL role that clients log in with, and of their database. */
 export const appRoleName = 'app';
 
-/** Describes the container of a PostgreSQL node, whose root must be able to become the user postgres. */
+/** Describes the container of a PostgreSQL node. Its root user must be able to switch to the user postgres. */
 export const postgresNodeKind = (image: string): NodeKind => ({
   image,
   networks: postgresNetworks,
@@ -51,38 +51,40 @@ export const postgresNodeKind = (image: string): NodeKind => ({
 export function planPostgresDeployment(lab: LabContext): readonly Step[] {
   const { request, subnets, image } = lab;
   const nodes = listNodesToDeploy(request, lab.found);
+  const [nodeToStartFirst] = nodes;
   const infrastructureSteps = [
     ...imageAndNetworkSteps(request, subnets, 'postgres', postgresNodeKind(image)),
     nodesStep(
       request,
       nodes.map((node) => getPostgresNodeAddresses(lab, node)),
       postgresNodeKind(image),
-      nodes[0],
+      nodeToStartFirst,
     ),
   ];
   if (!shouldSetUpServers(request)) return infrastructureSteps;
   // A step whose work is already done gets no commands, and is dropped.
-  const { primary, missing, stopped } = readDeploymentState(lab, nodes);
-  const isNewPrimary = missing.includes(primary);
-  const newStandbys = missing.filter((node) => node !== primary);
+  const { primary, missing: nodesWithoutData, stopped: nodesWithStoppedServer } = readDeploymentState(lab, nodes);
+  const isNewPrimary = nodesWithoutData.includes(primary);
+  const newStandbys = nodesWithoutData.filter((node) => node !== primary);
+  const addsStandbysToExistingPrimary = !isNewPrimary && newStandbys.length > 0;
   return [
     ...infrastructureSteps,
     ...withoutEmptySteps(
-      commandsStep('primary', `Create the database on ${primary}`, isNewPrimary ? [primaryChain(lab, primary)] : [], {
-        // Begin as soon as the primary's node runs. The last argument of `nodesStep` above starts that node first.
+      commandsStep('primary', `Create the database on ${primary}`, isNewPrimary ? [setUpPrimary(lab, primary)] : [], {
+        // Begin as soon as the primary's node runs. In a new lab, that is the node that is started first.
         asNodesStart: true,
       }),
       commandsStep(
         'start',
-        `Start the ${stopped.length === 1 ? 'server' : 'servers'} on ${formatList(stopped)}`,
-        stopped.map((node) => [startServer(node)]),
+        `Start the ${nodesWithStoppedServer.length === 1 ? 'server' : 'servers'} on ${formatList(nodesWithStoppedServer)}`,
+        nodesWithStoppedServer.map((node) => [startServer(node)]),
       ),
       commandsStep(
         'roles',
         `Create what is missing on ${primary}`,
-        isNewPrimary ? [] : [completePrimary(lab, primary)],
+        isNewPrimary ? [] : [createMissingRolesAndDatabase(lab, primary)],
       ),
-      ...(isNewPrimary || newStandbys.length === 0 ? [] : [capturePasswordsStep(primary), readSettingsStep(primary)]),
+      ...(addsStandbysToExistingPrimary ? [capturePasswordsStep(primary), readSettingsStep(primary)] : []),
       createStandbysStep(lab, primary, newStandbys, { adoptsSettings: !isNewPrimary }),
     ),
     postgresHealthStep(nodes),
@@ -132,7 +134,7 @@ const configureNode = ({ request }: LabContext, node: string, user: string): rea
 ];
 
 /** Returns the commands that set up a new primary: its settings, data directory, passwords, roles and database. */
-const primaryChain = (lab: LabContext, node: string): readonly NodeCommand[] => [
+const setUpPrimary = (lab: LabContext, node: string): readonly NodeCommand[] => [
   ...configureNode(lab, node, appRoleName),
   initdbCommand(node),
   startServer(node),
@@ -144,25 +146,26 @@ const primaryChain = (lab: LabContext, node: string): readonly NodeCommand[] => 
 ];
 
 /**
- * Returns the commands that create the roles and the database that a primary can lack after an interrupted deployment.
- * The view of a stopped server lists neither roles nor databases, so the commands may run although these exist. They
- * therefore leave existing ones unchanged.
+ * Returns the commands that create the roles and the database, which a primary can lack after an interrupted
+ * deployment. The commands leave existing ones unchanged. That matters for a stopped server, whose view lists no roles
+ * or databases.
  */
-function completePrimary({ view }: LabContext, node: string): readonly NodeCommand[] {
+function createMissingRolesAndDatabase({ view }: LabContext, node: string): readonly NodeCommand[] {
   const createRolesCommands = [
     ...ensurePasswordFiles(node, appRoleName),
     ...capturePasswords(node),
     createRoles(node, appRoleName),
   ];
+  const hasAppRole = listServerObjectNames(view, 'role').includes(appRoleName);
+  const hasAppDatabase = listServerObjectNames(view, 'database').includes(appRoleName);
   return [
-    ...(listServerObjectNames(view, 'role').includes(appRoleName) ? [] : createRolesCommands),
-    ...(listServerObjectNames(view, 'database').includes(appRoleName) ? [] : [ensureClientDatabase(node, appRoleName)]),
+    ...(hasAppRole ? [] : createRolesCommands),
+    ...(hasAppDatabase ? [] : [ensureClientDatabase(node, appRoleName)]),
   ];
 }
 
 interface DeploymentState {
   readonly primary: string;
-  /** Nodes without data. */
   readonly missing: readonly string[];
   /** Nodes with data whose server is stopped. */
   readonly stopped: readonly string[];
@@ -176,36 +179,40 @@ interface DeploymentState {
 function readDeploymentState(lab: LabContext, nodes: readonly string[]): DeploymentState {
   const [firstNode = ''] = nodes;
   // A node in the state `created` has never been started.
-  const hasRun = (node: string) => lab.found.nodes.some((one) => one.node === node && one.state !== 'created');
-  if (!nodes.some(hasRun)) return { primary: firstNode, missing: nodes, stopped: [] };
+  const wasEverStarted = (node: string) =>
+    lab.found.nodes.some((container) => container.node === node && container.state !== 'created');
+  if (!nodes.some(wasEverStarted)) return { primary: firstNode, missing: nodes, stopped: [] };
   const database = requirePostgresDatabase(lab);
   // A replica's `kind` is `none` if its node has no data, and `stopped` if it has data but its server does not run.
-  const missing = nodes.filter((node) => !hasRun(node) || findReplica(database, node)?.kind === 'none');
-  if (missing.length === nodes.length) return { primary: firstNode, missing, stopped: [] };
-  const unresponsiveNode = nodes.find((node) => !missing.includes(node) && isUnresponsive(database, node));
+  const nodesWithoutData = nodes.filter(
+    (node) => !wasEverStarted(node) || findReplica(database, node)?.kind === 'none',
+  );
+  if (nodesWithoutData.length === nodes.length) return { primary: firstNode, missing: nodesWithoutData, stopped: [] };
+  const unresponsiveNode = nodes.find((node) => !nodesWithoutData.includes(node) && isUnresponsive(database, node));
   if (unresponsiveNode !== undefined)
     throw new LabError('source/silent', `It is unknown whether the server of ${unresponsiveNode} runs.`, {
       fix: `Restart ${unresponsiveNode}, then finish the lab.`,
     });
-  const stopped = nodes.filter((node) => findReplica(database, node)?.kind === 'stopped');
-  const { leaders } = getQuorum(database);
-  if (leaders.length > 1)
-    throw new LabError('input/invalid', `${formatList(leaders)} are primaries.`, {
+  const nodesWithStoppedServer = nodes.filter((node) => findReplica(database, node)?.kind === 'stopped');
+  const { leaders: runningPrimaries } = getQuorum(database);
+  if (runningPrimaries.length > 1)
+    throw new LabError('input/invalid', `${formatList(runningPrimaries)} are primaries.`, {
       field: 'lab',
       fix: 'Make one of them a standby first.',
     });
   // If no primary is running, take the only stopped server whose files are those of a primary.
-  const [stoppedPrimary, secondStoppedPrimary] = stopped.filter((node) => findReplica(database, node)?.leads === true);
-  const onlyStoppedPrimary = secondStoppedPrimary === undefined ? stoppedPrimary : undefined;
-  const primary = leaders[0] ?? onlyStoppedPrimary;
+  const stoppedPrimaries = nodesWithStoppedServer.filter((node) => findReplica(database, node)?.leads === true);
+  const areSeveralPrimariesStopped = stoppedPrimaries.length > 1;
+  const onlyStoppedPrimary = areSeveralPrimariesStopped ? undefined : stoppedPrimaries[0];
+  const primary = runningPrimaries[0] ?? onlyStoppedPrimary;
   if (primary === undefined)
     throw new LabError('input/invalid', 'There is no primary.', {
       field: 'lab',
-      fix: `${secondStoppedPrimary === undefined ? 'Promote the standby' : 'Start the server'} whose rows you want to keep, then finish the lab.`,
+      fix: `${areSeveralPrimariesStopped ? 'Start the server' : 'Promote the standby'} whose rows you want to keep, then finish the lab.`,
     });
   // Starting another former primary would cause a split brain.
-  const formerPrimary = stopped.find((node) => node !== primary && findReplica(database, node)?.leads === true);
-  if (formerPrimary === undefined) return { primary, missing, stopped };
+  const formerPrimary = stoppedPrimaries.find((node) => node !== primary);
+  if (formerPrimary === undefined) return { primary, missing: nodesWithoutData, stopped: nodesWithStoppedServer };
   throw new LabError('input/invalid', `${formerPrimary} would start as a second primary, beside ${primary}.`, {
     field: 'lab',
     fix: `Make it a standby first: \`quorate do ${lab.request.name} rejoin ${formerPrimary}\``,

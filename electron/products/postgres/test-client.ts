@@ -15,8 +15,8 @@ import { getPostgresHost } from './server-state.ts';
 
 /**
  * The table that the test client writes to. Each row has a series (column `drill`) and the number of a write (column
- * `n`). A row with `n = 'mark'` says that the series exists, and writes only succeed while it does. The first mark
- * creates the table, which is dropped with its last row.
+ * `n`). A row with `n = 'mark'` registers a series, and only a registered series accepts writes. The table is created
+ * for the first series, and dropped with its last row.
  */
 export const canaryTable = 'quorate_canary';
 
@@ -32,31 +32,36 @@ const sessionTerminatedStates = /^(?:57P|08)/;
 /**
  * Creates the client that drills and Keep writing use to write to and read from a PostgreSQL lab. It knows all servers;
  * standbys refuse its writes.
- * @param from the node on which the client runs
- * @param clientName the name of the clients' role and database
+ * @param clientNode the node on which the client runs
+ * @param loginName the name of both the PostgreSQL user and the database that the client logs in to
  * @param localHost the address of the server on the client's own node
  */
 export function createPostgresTestClient(
-  from: ClientNode,
-  clientName: string,
-  localHost = getPostgresHost(from, from.node),
+  clientNode: ClientNode,
+  loginName: string,
+  localHost = getPostgresHost(clientNode, clientNode.node),
 ): TestClient {
-  const { sockets, nodes } = from;
+  const { sockets, nodes } = clientNode;
   let cachedPasswordFile: Promise<string> | null = null;
   const readPasswordFile = () => (cachedPasswordFile ??= text(sockets.stream(`file:${clientPasswordFile}`)));
   const remotes = nodes.map((node) => ({
-    address: `tcp:${node === from.node ? localHost : getPostgresHost(from, node)}:5432`,
+    address: `tcp:${node === clientNode.node ? localHost : getPostgresHost(clientNode, node)}:5432`,
     node,
   }));
   const addressesNeedingTls = new Set<string>();
   return {
     remotes,
-    local: { address: 'tcp:127.0.0.1:5432', node: from.node },
+    local: { address: 'tcp:127.0.0.1:5432', node: clientNode.node },
     connect: ({ address, node }, events) => {
-      const hosts = node === null ? [] : [node, getPostgresHost(from, node)];
+      const serverHostNames = node === null ? [] : [node, getPostgresHost(clientNode, node)];
       const password = async () =>
-        findPgpassPassword(await readPasswordFile(), { hosts, user: clientName, database: clientName }) ?? '';
-      const login = { user: clientName, database: clientName, password, tls: addressesNeedingTls.has(address) };
+        findPgpassPassword(await readPasswordFile(), {
+          hosts: serverHostNames,
+          user: loginName,
+          database: loginName,
+        }) ?? '';
+      const login = { user: loginName, database: loginName, password, tls: addressesNeedingTls.has(address) };
+      // The relay in the client's node opens the TCP connection. The callback runs when the session ends.
       const session = new PostgresClient(sockets.stream(`peer:${address}`, events.onArrival), login, (reason) => {
         // The next connection to this server tries the opposite TLS setting.
         if (mayBeTlsMismatch(reason)) {
@@ -65,19 +70,17 @@ export function createPostgresTestClient(
         }
         events.onEnded();
       });
-      void greet(session, events, getClientTimeouts(from).greeting);
-      return createConnection(session, getClientTimeouts(from).request);
+      void checkNewSession(session, events, getClientTimeouts(clientNode).greeting);
+      return createConnection(session, getClientTimeouts(clientNode).request);
     },
   };
 }
 
-/**
- * Checks that a new session works, and reports that through `events`. `standalone` makes no claim about the server's
- * role.
- */
-async function greet(session: PostgresClient, events: ConnectionEvents, timeoutMs: number): Promise<void> {
+/** Checks that a new session works, and reports the result through `events`. */
+async function checkNewSession(session: PostgresClient, events: ConnectionEvents, timeoutMs: number): Promise<void> {
   try {
     await session.query('SELECT 1', [], timeoutMs);
+    // The role is not queried. `standalone` only says that the server responds.
     events.onRole('standalone');
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
@@ -87,11 +90,11 @@ async function greet(session: PostgresClient, events: ConnectionEvents, timeoutM
 }
 
 /**
- * Implements the test client's operations as SQL on the canary table. `mark` creates a series. `write` returns false if
- * the series has no mark, and `read` returns whether a write exists.
+ * Implements the test client's operations as SQL on the canary table. `write` returns false if the series is not
+ * registered, and `read` returns whether a write exists.
  */
 function createConnection(session: PostgresClient, timeoutMs: number): TestConnection {
-  // A terminated session is reported like a server that does not respond, which leaves the outcome of the write open.
+  // A terminated session is reported like an unresponsive server, so that the outcome of the write counts as unknown.
   const query = (statement: string, ...values: readonly unknown[]) =>
     session.query(statement, values, timeoutMs).catch((error: unknown) => {
       if (!(error instanceof LabError) || !sessionTerminatedStates.test(error.detail ?? '')) throw error;
@@ -109,9 +112,9 @@ function createConnection(session: PostgresClient, timeoutMs: number): TestConne
       await query(`INSERT INTO ${canaryTable} VALUES ($1, 'mark')`, series);
     },
     write: async (series, n) => {
-      const isMarked = `EXISTS (SELECT FROM ${canaryTable} WHERE drill = $1 AND n = 'mark')`;
+      const isRegisteredSql = `EXISTS (SELECT FROM ${canaryTable} WHERE drill = $1 AND n = 'mark')`;
       const { count } = await queryTable(
-        `INSERT INTO ${canaryTable} SELECT $1::text, $2::text WHERE ${isMarked}`,
+        `INSERT INTO ${canaryTable} SELECT $1::text, $2::text WHERE ${isRegisteredSql}`,
         series,
         n,
       );

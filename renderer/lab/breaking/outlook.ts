@@ -21,26 +21,27 @@ export interface FaultOutlook {
  */
 export function getNodeLossOutlook(view: LabView, node: string): FaultOutlook {
   const requirements = listWriteRequirements(view);
-  const currentObstacles = listObstacles(requirements, []);
+  const currentObstacles = listObstacles(requirements, /* lostNodes */ []);
   if (currentObstacles.some(({ cause }) => cause === 'unknown' || cause === 'electing'))
     return { mark: 'todo', text: words.unknown };
   if (currentObstacles.length > 0) return { mark: 'danger', text: words.already };
   const obstaclesAfterLoss = listObstacles(requirements, [node]);
   if (obstaclesAfterLoss.length === 0) {
-    // The databases that need a new leader. `withoutQuorum` is only set if writes do not depend on the quorum.
-    const ledDatabases = view.databases.filter((one) =>
-      one.withoutQuorum === undefined ? losesLeader(getQuorum(one), [node]) : getQuorum(one).leader === node,
-    );
-    const failoverManager = ledDatabases.find((one) => !hasVotes(one))?.promotedBy;
-    // `words.fails` says that the database fails over.
+    const databasesLosingLeader = view.databases.filter((database) => {
+      const tally = getQuorum(database);
+      const doWritesNeedQuorum = database.withoutQuorum === undefined;
+      return doWritesNeedQuorum ? losesLeader(tally, [node]) : tally.leader === node;
+    });
+    const failoverManager = databasesLosingLeader.find((database) => !hasVotes(database))?.promotedBy;
     if (failoverManager !== undefined) return { mark: 'ok', text: words.fails };
-    return { mark: 'ok', text: ledDatabases.length > 0 ? words.elects : words.goOn };
+    return { mark: 'ok', text: databasesLosingLeader.length > 0 ? words.elects : words.goOn };
   }
   if (obstaclesAfterLoss.every(({ maybe }) => maybe === true)) return { mark: 'warn', text: words.mayStop };
   if (obstaclesAfterLoss.every(({ cause }) => cause === 'by-hand')) return { mark: 'danger', text: words.byHand };
   if (obstaclesAfterLoss.some(({ cause }) => cause === 'bad-successor'))
     return { mark: 'danger', text: words.badSuccessor };
-  // With the cause `part`, writes are still accepted, but have no effect.
+  // The cause `part` is the loss of a helper program such as northd. Writes are then still accepted, but have no
+  // effect.
   const areWritesAccepted = obstaclesAfterLoss.every(({ cause }) => cause === 'part');
   return { mark: 'danger', text: areWritesAccepted ? words.noEffect : words.stop };
 }
@@ -48,9 +49,10 @@ export function getNodeLossOutlook(view: LabView, node: string): FaultOutlook {
 /** Forecasts what clients experience if a node keeps running but cannot reach any other member. */
 export function getIsolationOutlook(view: LabView, node: string): FaultOutlook {
   const lossOutlook = getNodeLossOutlook(view, node);
-  if (listObstacles(listWriteRequirements(view), []).length > 0) return lossOutlook;
+  const doWritesAlreadyFail = listObstacles(listWriteRequirements(view), /* lostNodes */ []).length > 0;
+  if (doWritesAlreadyFail) return lossOutlook;
   // An isolated primary can keep accepting writes that no standby receives.
-  const isPrimary = view.databases.some((one) => !hasVotes(one) && getQuorum(one).leader === node);
+  const isPrimary = view.databases.some((database) => !hasVotes(database) && getQuorum(database).leader === node);
   if (isPrimary) return { mark: lossOutlook.mark === 'ok' ? 'warn' : 'danger', text: words.atRisk };
   if (lossOutlook.mark === 'ok') return { mark: 'warn', text: words.notOn(node) };
   return { mark: lossOutlook.mark, text: words.others };

@@ -5,25 +5,24 @@
   import { handleRovingKey } from './roving.ts';
 
   /**
-   * A button that selects one object of the product, such as an instance. It is on the board, the panel of objects
-   * below the nodes.
+   * A button that selects one object of the product, such as an LXD instance. The chips are in a panel below the nodes.
    */
   interface Props {
     chip: EntityChipModel;
     /** Whether the chip shows the last known values, because their source is unresponsive. */
-    old: boolean;
-    /** Whether this chip is the board's tab stop. The arrow keys reach the others. */
-    isStop: boolean;
+    isStale: boolean;
+    /** Whether this is the one chip in the panel that Tab reaches. The arrow keys reach the others. */
+    isTabStop: boolean;
   }
-  let { chip, old, isStop }: Props = $props();
+  let { chip, isStale, isTabStop }: Props = $props();
   const lab = getLab();
 </script>
 
 <button
-  class={['entity', { pending: chip.pending, failed: chip.failed, old }]}
+  class={['entity', { pending: chip.pending, failed: chip.failed, old: isStale }]}
   title="{chip.name} {chip.detail}"
   aria-pressed={lab.selectedEntityKey === chip.key}
-  tabindex={isStop ? 0 : -1}
+  tabindex={isTabStop ? 0 : -1}
   onkeydown={handleRovingKey}
   onclick={(event) => {
     event.stopPropagation();
@@ -52,7 +51,7 @@
   .entity > :global(svg) {
     flex: none;
   }
-  /* When space is short, truncate the state before the name. */
+  /* When space is short, truncate the detail before the name. */
   b {
     flex: none;
     max-width: 70%;

@@ -7,15 +7,15 @@ import type { FailoverResource } from '../../../core/recipes/workloads.ts';
 import { findDatabaseLeader } from '../checks/stable.ts';
 
 /**
- * Records the laps of a drill: the events after the fault (a connection closes, an election starts, a new leader
- * appears, an address moves), each with its time since the fault. They come from the test client's connections and from
- * the lab's observers. Each event is recorded once, when it is first seen.
+ * Records the events of a drill (a connection closes, an election starts, a new leader appears, an address moves), each
+ * with its time since the fault. They come from the test client's connections and from the lab's observers. Each event
+ * is recorded once, when it is first seen.
  */
 export class LapRecorder {
-  readonly #laps: DrillEvent[] = [];
+  readonly #events: DrillEvent[] = [];
   readonly #initialLeader: string | null;
-  readonly #hasLeaders: boolean;
-  /** Whether a kernel has reported that an address moved. */
+  readonly #databaseHasLeader: boolean;
+  /** Whether a node's kernel has reported that it received the virtual IP address. */
   #hasAddressArrived = false;
   /** Whether there was a time without a leader. */
   #wasLeaderless = false;
@@ -24,46 +24,45 @@ export class LapRecorder {
   constructor(
     private readonly faultAt: Millis,
     private readonly database: string,
-    /** The broken node, whose view of the roles does not count. Null if it can lead again. */
+    /** The faulted node, whose reports on roles do not count. Null if that node can lead again. */
     private readonly ignored: string | null,
     initialView: LabView,
-    /**
-     * `failoverResources`: what has to move off the broken node, such as a gateway. `isToldOfLeaders`: the test client
-     * reports each new leader, so the views are not used for that.
-     */
     private readonly options: {
+      /** What has to move off the faulted node, such as a gateway. */
       readonly failoverResources?: readonly FailoverResource[];
+      /** Whether the test client reports each new leader, so that the views are not used for that. */
       readonly isToldOfLeaders?: boolean;
     } = {},
   ) {
     const databaseView = initialView.databases.find(({ id }) => id === database);
     this.#initialLeader = databaseView === undefined ? null : findDatabaseLeader(databaseView);
-    this.#hasLeaders = databaseView?.traits.leaderless !== true;
+    this.#databaseHasLeader = databaseView?.traits.leaderless !== true;
     this.#initialAddressHolders = mapVirtualAddresses(initialView);
   }
 
   get all(): readonly DrillEvent[] {
-    return this.#laps.toSorted((a, b) => a.ms - b.ms);
+    return this.#events.toSorted((a, b) => a.ms - b.ms);
   }
 
   /** Adds an event, unless one with this id was already recorded. */
   add(id: string, title: string, at: Millis): void {
-    if (findDrillEvent({ laps: this.#laps }, id) === undefined)
-      this.#laps.push({ id, title, ms: Math.round(at - this.faultAt) });
+    if (findDrillEvent({ laps: this.#events }, id) === undefined)
+      this.#events.push({ id, title, ms: Math.round(at - this.faultAt) });
   }
 
   /**
-   * Adds an event that cannot precede the `broken` event, and moves an earlier time up to it. Does nothing until that
-   * event exists.
+   * Adds an event that cannot precede the injection of the fault. An earlier time is raised to the time of the
+   * injection. Does nothing until the injection has been recorded, as the event `broken`.
    */
   addAfterFault(id: string, title: string, at: Millis): void {
-    const broken = findDrillEvent({ laps: this.#laps }, 'broken');
-    if (broken !== undefined) this.add(id, title, Math.max(at, this.faultAt + broken.ms));
+    const injection = findDrillEvent({ laps: this.#events }, 'broken');
+    if (injection !== undefined) this.add(id, title, Math.max(at, this.faultAt + injection.ms));
   }
 
   /**
-   * Records that a node's kernel has received the virtual IP address. This replaces the time from the cluster manager,
-   * which names the node before it configures the address there. Events before the fault are ignored.
+   * Records that a node's kernel has received the virtual IP address. This replaces an event from the failover
+   * manager's status, which names the node before the address is configured there. An arrival before the fault is
+   * ignored.
    */
   recordAddressArrival(title: string, at: Millis): void {
     if (at < this.faultAt || this.#hasAddressArrived) return;
@@ -74,8 +73,8 @@ export class LapRecorder {
 
   /** Removes an event that was recorded too early, e.g. if the roles changed again. */
   drop(id: string): void {
-    const index = this.#laps.findIndex((lap) => lap.id === id);
-    if (index >= 0) this.#laps.splice(index, 1);
+    const index = this.#events.findIndex((event) => event.id === id);
+    if (index >= 0) this.#events.splice(index, 1);
   }
 
   /**
@@ -84,11 +83,13 @@ export class LapRecorder {
    *   killed
    */
   recordLeader(node: string, at: Millis, mayBeOldLeader: boolean): void {
-    if (this.#hasLeaders && (node !== this.#initialLeader || mayBeOldLeader)) this.add('leader', `${node} leads`, at);
+    if (this.#databaseHasLeader && (node !== this.#initialLeader || mayBeOldLeader))
+      this.add('leader', `${node} leads`, at);
   }
 
   /**
-   * Records what a view shows: role changes, virtual addresses on other nodes, and resources that left the broken node.
+   * Records what a view shows: role changes, virtual addresses on other nodes, and resources that left the faulted
+   * node.
    */
   observe(view: LabView): void {
     const database = view.databases.find(({ id }) => id === this.database);
@@ -103,7 +104,8 @@ export class LapRecorder {
   }
 
   /**
-   * Records the start of an election, and a new leader. After a time without a leader, the initial one counts as new.
+   * Records the start of an election, and a new leader. After a time without a leader, the initial leader counts as
+   * new.
    */
   #recordRoleChanges(database: DatabaseView, at: Millis): void {
     const candidate = database.replicas.find(

@@ -5,22 +5,23 @@ import { createLabRecordFiles, type LabRecords } from '../../../lib/state/lab-re
 import { ConditionWaiter, neverCancelled } from '../condition-waiter.ts';
 import { OpenTrials, type TrialRecordFiles } from '../open-trials.ts';
 
-/**
- * `usual`: the longest that a run waits for Keep writing to get ready. `destroy`: the same for a destroy.
- * `pollInterval`: how often the run checks meanwhile.
- */
-const durationsMs = { usual: 20_000, destroy: 3000, pollInterval: 50 } as const;
+/** How long a run waits for Keep writing to get ready. */
+const readyTimeoutMs = 20_000;
+const readyTimeoutBeforeDestroyMs = 3000;
+const pollIntervalMs = 50;
 
 /** The files through which a run of any process tells Keep writing that it is about to change the lab. */
 type Notices = LabRecords<{ readonly kind: RunKind }>;
 
 /**
- * Coordinates Keep writing with the runs of all of a user's processes, through files: a run announces itself, and Keep
- * writing acknowledges once it is ready. Keep writing has its own trial records, so that another trial can begin while
- * its rows remain.
+ * Coordinates Keep writing with the runs of all of a user's processes, through files: a run writes a notice, and Keep
+ * writing removes it once it is ready for the change.
  */
 export class WritingCoordinator {
-  /** The records of Keep writing sessions that are running or have left rows. */
+  /**
+   * The Keep writing sessions that are running or have left rows in a database. They are stored like trials, but
+   * separately, so that a trial can begin while those rows remain.
+   */
   readonly open: OpenTrials;
 
   constructor(
@@ -33,22 +34,18 @@ export class WritingCoordinator {
   /**
    * Announces a run to Keep writing, if that is on, and waits until it is ready or the wait times out. The caller must
    * hold the lab's lock.
-   * @param find returns the lab's nodes, by which a session's record is matched to this lab
+   * @param listLabNodes returns the lab's nodes. A session belongs to this lab if it recorded those nodes
    */
-  async announce(lab: string, kind: RunKind, find: Parameters<OpenTrials['find']>[1]): Promise<void> {
-    const writingTrial = await this.open.find(lab, find);
-    if (writingTrial?.isRunning !== true) return;
+  async announce(lab: string, kind: RunKind, listLabNodes: Parameters<OpenTrials['find']>[1]): Promise<void> {
+    const session = await this.open.find(lab, listLabNodes);
+    if (session?.isRunning !== true) return;
     await this.notices.write(lab, { kind });
-    const nodes = (writingTrial.record.containers ?? []).map((id) => ({ id }));
-    // Keep writing is ready once it has removed the notice, or has ended.
-    const isReady = async () =>
-      (await this.notices.read(lab)) === undefined ||
-      (await this.open.find(lab, async () => ({ nodes })))?.isRunning !== true;
-    await new ConditionWaiter(durationsMs.pollInterval).waitAtMost(
-      neverCancelled,
-      durationsMs[kind === 'destroy' ? kind : 'usual'],
-      isReady,
-    );
+    const nodes = (session.record.containers ?? []).map((id) => ({ id }));
+    const isNoticeRemoved = async () => (await this.notices.read(lab)) === undefined;
+    const hasSessionEnded = async () => (await this.open.find(lab, async () => ({ nodes })))?.isRunning !== true;
+    const isReady = async () => (await isNoticeRemoved()) || (await hasSessionEnded());
+    const timeoutMs = kind === 'destroy' ? readyTimeoutBeforeDestroyMs : readyTimeoutMs;
+    await new ConditionWaiter(pollIntervalMs).waitAtMost(neverCancelled, timeoutMs, isReady);
   }
 
   /** Returns the kind of the run that is waiting for Keep writing, or null. */

@@ -8,8 +8,8 @@ import { FenceTracker } from './tidy-markdown.ts';
  */
 export function wrapInFence(info: string, text: string): string {
   const backtickRunLengths = [...text.matchAll(/`+/g)].map(([ticks]) => ticks.length);
-  const marks = '`'.repeat(Math.max(2, ...backtickRunLengths) + 1);
-  return `${marks}${info}\n${text}\n${marks}`;
+  const delimiter = '`'.repeat(Math.max(2, ...backtickRunLengths) + 1);
+  return `${delimiter}${info}\n${text}\n${delimiter}`;
 }
 
 /**
@@ -25,14 +25,14 @@ export function convertKillercodaMarkdown(text: string): string {
   // Rewrites the opening line of the fence that has just ended. This cannot happen earlier, because Killercoda writes
   // the fence's action, such as `{{exec}}`, after the closing backticks.
   const finishFence = (action: string | undefined) => {
+    const index = openingLineIndex ?? 0;
     // Splits a line such as "> ```bash" into "> ```" and "bash".
-    const [, openingMarker = '', language = ''] =
-      /^(.*?(?:`{3,}|~{3,}))\s*([\w-]*)/.exec(lines[openingLineIndex ?? 0] ?? '') ?? [];
-    // A fence that is only shown must not have a shell's language, or it could be taken for a command.
+    const [, openingMarker = '', language = ''] = /^(.*?(?:`{3,}|~{3,}))\s*([\w-]*)/.exec(lines[index] ?? '') ?? [];
+    // A fence that is only shown gets the language `text` if it has none or a shell's, so that it is not taken for a
+    // command.
     const sampleLanguage = isShellLanguage(language) || language === '' ? 'text' : language;
     const commandLanguage = isShellLanguage(language) ? language : 'bash';
-    lines[openingLineIndex ?? 0] =
-      openingMarker + (isExecAction(action) ? `${commandLanguage} node-1` : sampleLanguage);
+    lines[index] = openingMarker + (isExecAction(action) ? `${commandLanguage} node-1` : sampleLanguage);
     openingLineIndex = null;
   };
   for (const line of text.trim().split('\n')) {
@@ -42,27 +42,34 @@ export function convertKillercodaMarkdown(text: string): string {
     const lineWithoutAction = action === undefined ? line : line.slice(0, line.indexOf('{{'));
     lines.push(lineKind === 'text' ? convertLine(line) : lineWithoutAction);
   }
-  // Close a fence that is still open, because in the original it ended with the step's file.
-  if (openingLineIndex !== null) lines.push(/`{3,}|~{3,}/.exec(lines[openingLineIndex] ?? '')?.[0] ?? '');
+  // Close a fence that is still open. On Killercoda, the end of the step's file closes it.
+  if (openingLineIndex !== null) {
+    const delimiter = /`{3,}|~{3,}/.exec(lines[openingLineIndex] ?? '')?.[0] ?? '';
+    lines.push(delimiter);
+  }
   return lines.join('\n');
 }
 
 /**
- * Converts a line of text: turns inline commands such as `` `ls`{{exec}} `` into fences after it, demotes headings, and
- * removes checkboxes.
+ * Converts a line outside a fence. It demotes a heading, and removes a checkbox. An inline command, such as ``
+ * `ls`{{exec}} ``, gets a fence after the line.
  */
 function convertLine(line: string): string {
+  const inlineCodeWithAction = /(`+)([^`]+)\1\{\{([^{}]*)\}\}/g;
+  const majorHeading = /^ {0,3}#{1,2}(?=\s)/;
+  const bulletWithCheckbox = /^(\s*[-*+] )\[[ xX]\] /;
   const commands: string[] = [];
   const converted = line
-    .replaceAll(/(`+)([^`]+)\1\{\{([^{}]*)\}\}/g, (_all, _marks, code: string, action: string) => {
+    .replaceAll(inlineCodeWithAction, (_all, _backticks, code: string, action: string) => {
       if (isExecAction(action.trim())) commands.push(code.trim());
       return `\`${code}\``;
     })
-    .replace(/^ {0,3}#{1,2}(?=\s)/, '###')
-    // Replace a rule of `=` or `-`, which would make the text above it a heading.
+    .replace(majorHeading, '###')
+    // Replace a horizontal rule of `=` or `-`, which would make the text above it a heading.
     .replace(/^(?:={3,}|-{3,})\s*$/, '\n***')
-    .replace(/^(\s*[-*+] )\[[ xX]\] /, '$1');
+    .replace(bulletWithCheckbox, '$1');
   // If the line consists of nothing but one command, drop its text, because the fence shows the command.
-  const text = converted.trim() === `\`${commands[0] ?? ''}\`` ? '' : converted;
+  const isOnlyCommand = converted.trim() === `\`${commands[0] ?? ''}\``;
+  const text = isOnlyCommand ? '' : converted;
   return [text, ...commands.map((command) => `\n${wrapInFence('bash node-1', command)}\n`)].join('\n');
 }

@@ -4,26 +4,30 @@ import type { RaftLog } from './raft-log.ts';
 /** The pages of an SQLite database, by their number. */
 export type SqlitePages = ReadonlyMap<number, Buffer>;
 
-/** The type of a log entry that holds a dqlite command. The second byte of such an entry is the type of the command. */
+/** The type of a Raft log entry that holds a dqlite command. */
 const commandEntryType = 1;
+/** The type of the dqlite command that carries changed pages. No other command changes pages. */
 const framesCommandType = 2;
-/** The sizes of the header of SQLite's write-ahead log, and of the header before each page in it. */
+/**
+ * The sizes of the header of SQLite's write-ahead log (WAL), and of the header of each frame in it. A frame holds one
+ * page.
+ */
 const walHeaderBytes = 32;
 const walFrameHeaderBytes = 24;
 
 /**
- * Rebuilds the pages of LXD's SQLite database by replaying its Raft log up to and including this index. If the log's
- * snapshot is later, returns the state of the snapshot. LXD has one database, and each transaction is one entry with
- * the pages that it changed (src/command.h and src/fsm.c of dqlite 1.11 and cowsql 1.15).
+ * Rebuilds the pages of LXD's SQLite database by replaying its Raft log up to and including `lastIndex`. If the Raft
+ * snapshot is later than that, returns the state of the snapshot. LXD has one database, and each transaction is one
+ * entry with the pages that it changed (src/command.h and src/fsm.c of dqlite 1.11 and cowsql 1.15).
  * @throws RangeError if an entry is missing or has an unknown format
  */
-export function replayRaftLog({ snapshot, entries }: RaftLog, index: number): SqlitePages {
+export function replayRaftLog({ snapshot, entries }: RaftLog, lastIndex: number): SqlitePages {
   const pages = snapshot === null ? new Map<number, Buffer>() : readSnapshotPages(decompressLz4(snapshot.data));
-  for (let entryIndex = (snapshot?.index ?? 0) + 1; entryIndex <= index; entryIndex++) {
+  for (let entryIndex = (snapshot?.index ?? 0) + 1; entryIndex <= lastIndex; entryIndex++) {
     const entry = entries.get(entryIndex);
     if (entry === undefined) throw new RangeError(`entry ${entryIndex} is missing`);
     const { type, data } = entry;
-    // Only dqlite commands that carry frames of the write-ahead log (WAL) change pages.
+    // The second byte of a command is its type.
     const isFramesCommand = type === commandEntryType && data.readUInt8(1) === framesCommandType;
     if (!isFramesCommand) continue;
     // Skip the command's header (8 bytes), the name of the database, and the transaction metadata (16 bytes).
@@ -32,10 +36,10 @@ export function replayRaftLog({ snapshot, entries }: RaftLog, index: number): Sq
     // All page numbers follow (8 bytes each), and then the contents of all pages.
     const pageCount = data.readUInt32LE(framesOffset);
     const pageBytes = data.readUInt16LE(framesOffset + 4);
-    const numbersOffset = framesOffset + 8;
-    const contentsOffset = numbersOffset + 8 * pageCount;
+    const pageNumbersOffset = framesOffset + 8;
+    const contentsOffset = pageNumbersOffset + 8 * pageCount;
     for (let pageIndex = 0; pageIndex < pageCount; pageIndex++) {
-      const pageNumber = Number(data.readBigUInt64LE(numbersOffset + 8 * pageIndex));
+      const pageNumber = Number(data.readBigUInt64LE(pageNumbersOffset + 8 * pageIndex));
       const start = contentsOffset + pageIndex * pageBytes;
       pages.set(pageNumber, data.subarray(start, start + pageBytes));
     }
@@ -54,15 +58,15 @@ function readSnapshotPages(data: Buffer): Map<number, Buffer> {
   const sizesOffset = skipString(data, 16);
   const mainOffset = sizesOffset + 16;
   const walOffset = mainOffset + Number(data.readBigUInt64LE(sizesOffset));
-  const end = walOffset + Number(data.readBigUInt64LE(sizesOffset + 8));
+  const walEnd = walOffset + Number(data.readBigUInt64LE(sizesOffset + 8));
   // SQLite stores the page size at byte 16 of the main file. The smallest valid size is 512.
   const pageBytes = data.readUInt16BE(mainOffset + 16);
   if (pageBytes < 512) throw new RangeError(`pages of ${pageBytes} bytes`);
   const pages = new Map<number, Buffer>();
   for (let offset = mainOffset; offset < walOffset; offset += pageBytes)
     pages.set(pages.size + 1, data.subarray(offset, offset + pageBytes));
-  // The pages in the write-ahead log are newer. The header of each frame begins with the page number.
-  for (let offset = walOffset + walHeaderBytes; offset < end; offset += walFrameHeaderBytes + pageBytes) {
+  // The pages in the WAL are newer than those in the main file. The header of each frame begins with the page number.
+  for (let offset = walOffset + walHeaderBytes; offset < walEnd; offset += walFrameHeaderBytes + pageBytes) {
     const start = offset + walFrameHeaderBytes;
     pages.set(data.readUInt32BE(offset), data.subarray(start, start + pageBytes));
   }

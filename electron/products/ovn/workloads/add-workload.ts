@@ -50,19 +50,19 @@ const info: ActionInfo = {
 };
 
 /** The action `add-workload`: creates a port on any logical switch, and an interface for it on a node. */
-export const addWorkloadAction = (prefix: OvnProgramPrefix): RecipeAction => ({
+export const addWorkloadAction = (programPrefix: OvnProgramPrefix): RecipeAction => ({
   info,
   needs: 'nb',
-  plan: (actionRequest) => planAddWorkload(actionRequest, prefix),
+  plan: (actionRequest) => planAddWorkload(actionRequest, programPrefix),
 });
 
 /**
  * Checks that the node is a running chassis, and plans the workload. The steps create its logical port, or release an
- * existing port for this node, and then plug in its interface. `again` is true if the action is being retried.
+ * existing port for this node, and then plug in its interface.
  */
 function planAddWorkload(
   { request, view, node, settings, isRetry }: ActionRequest,
-  prefix: OvnProgramPrefix,
+  programPrefix: OvnProgramPrefix,
 ): readonly Step[] {
   if (node === null) throw new LabError('internal', 'This action needs a node.');
   if (view === null || !view.logical.nb.answers || !view.logical.sb.answers)
@@ -79,37 +79,37 @@ function planAddWorkload(
     { node, onSwitch: readSetting('switch'), name: readSetting('name'), address: readSetting('address') },
     isRetry === true,
   );
-  const { name, address, gateway, onSwitch, known: existingPort } = workload;
-  const nbctl = (...args: readonly string[]) => on(node, `${prefix}ovn-nbctl`, '--timeout=20', ...args);
-  const device = getWorkloadInterfaceName(name);
+  const { name, address, gateway, onSwitch: switchName, known: existingPort } = workload;
+  const nbctl = (...args: readonly string[]) => on(node, `${programPrefix}ovn-nbctl`, '--timeout=20', ...args);
+  const interfaceDevice = getWorkloadInterfaceName(name);
+  const createPortStep = () =>
+    commandsStep(
+      'port',
+      `Create the port ${name} on ${switchName}`,
+      [[nbctl(...buildLogicalPortArgs(switchName, workload))]],
+      {
+        isTemporaryRefusal: hasNoLeader,
+        undo: [nbctl('--if-exists', 'lsp-del', name)],
+      },
+    );
   return [
-    ...(gateway === null ? [] : [routesStep(node)]),
-    ...(request.settings['demo'] === true ? planDemoLeftoverRemoval(view.logical.ports, workload, prefix) : []),
-    ...(existingPort !== null
-      ? planPortRelease(existingPort, node, nbctl)
-      : [
-          commandsStep(
-            'port',
-            `Create the port ${name} on ${onSwitch}`,
-            [[nbctl(...buildLogicalPortArgs(onSwitch, workload))]],
-            {
-              isTemporaryRefusal: hasNoLeader,
-              undo: [nbctl('--if-exists', 'lsp-del', name)],
-            },
-          ),
-        ]),
+    ...(gateway === null ? [] : [checkRoutingSupportStep(node)]),
+    ...(request.settings['demo'] === true ? planDemoLeftoverRemoval(view.logical.ports, workload, programPrefix) : []),
+    ...(existingPort === null ? [createPortStep()] : planPortRelease(existingPort, node, nbctl)),
     commandsStep(
       'plug',
       `Connect ${existingPort?.alias ?? name} on ${node}`,
       [
         [
-          ...plugCommands(request, prefix, { ...workload, version: existingPort?.interfaceVersion }),
-          installedCommand(prefix, workload),
+          ...plugCommands(request, programPrefix, { ...workload, version: existingPort?.interfaceVersion }),
+          installedCommand(programPrefix, workload),
         ],
       ],
       {
-        note: `${address}; try \`ping -I ${device} ${gateway ?? 'ADDRESS'}\` on ${node}`,
-        undo: [on(node, `${prefix}ovs-vsctl`, '--timeout=20', '--if-exists', 'del-port', 'br-int', device)],
+        note: `${address}; try \`ping -I ${interfaceDevice} ${gateway ?? 'ADDRESS'}\` on ${node}`,
+        undo: [
+          on(node, `${programPrefix}ovs-vsctl`, '--timeout=20', '--if-exists', 'del-port', 'br-int', interfaceDevice),
+        ],
       },
     ),
   ];
@@ -117,45 +117,47 @@ function planAddWorkload(
 
 /**
  * Plans the steps that let an existing port be bound on this node. A port that was loaded from a real cloud may request
- * a chassis of that cloud (`asksFor`). A port in a trunk is only bound through its parent (`childOf`).
+ * a chassis of that cloud. A port in a trunk is only bound through its parent port.
  */
 function planPortRelease(
-  { name, alias = name, asksFor, childOf }: LogicalPortView,
+  { name, alias = name, asksFor: requestedChassis, childOf: parentPort }: LogicalPortView,
   node: string,
   nbctl: (...args: readonly string[]) => NodeCommand,
 ): readonly Step[] {
   const setPortColumn = (value: string) => nbctl('set', 'Logical_Switch_Port', name, value);
-  const requestChassis = (one: string) => setPortColumn(`options:requested-chassis=${JSON.stringify(one)}`);
+  const requestChassis = (chassis: string) => setPortColumn(`options:requested-chassis=${JSON.stringify(chassis)}`);
   const steps: Step[] = [];
-  if (asksFor !== undefined && asksFor !== node)
+  if (requestedChassis !== undefined && requestedChassis !== node)
     steps.push(
-      commandsStep('chassis', `Let ${alias} ask for ${node} instead of ${asksFor}`, [[requestChassis(node)]], {
+      commandsStep('chassis', `Let ${alias} ask for ${node} instead of ${requestedChassis}`, [[requestChassis(node)]], {
         isTemporaryRefusal: hasNoLeader,
-        undo: [requestChassis(asksFor)],
+        undo: [requestChassis(requestedChassis)],
       }),
     );
-  if (childOf !== undefined)
+  if (parentPort !== undefined)
     steps.push(
       commandsStep('trunk', `Take ${alias} out of its trunk`, [[setPortColumn('parent_name=[]')]], {
         isTemporaryRefusal: hasNoLeader,
-        undo: [setPortColumn(`parent_name=${JSON.stringify(childOf)}`)],
+        undo: [setPortColumn(`parent_name=${JSON.stringify(parentPort)}`)],
       }),
     );
   return steps;
 }
 
 /**
- * Plans the removal of the demo workload's interface if its logical port no longer exists, as happens when a user's
- * file is loaded. The node would otherwise treat packets for that interface's address as its own.
+ * In a lab with the demo network, the node `node-N` has a demo workload with the address 10.0.0.N. Loading a user's
+ * file deletes its logical port, but leaves its interface. If the new workload is in the same subnet, this plans the
+ * removal of that interface. The node would otherwise treat packets for 10.0.0.N as its own.
  */
 function planDemoLeftoverRemoval(
   ports: readonly LogicalPortView[],
   { node, address }: Workload,
-  prefix: OvnProgramPrefix,
+  programPrefix: OvnProgramPrefix,
 ): readonly Step[] {
   const [demoPort, demoAddress] = [getDemoPortName(node), node.replace('node-', '10.0.0.')];
-  if (ports.some(({ name }) => name === demoPort) || !isInSubnet(address, demoAddress)) return [];
-  const vsctl = (...args: readonly string[]) => on(node, `${prefix}ovs-vsctl`, '--timeout=20', ...args);
+  const hasDemoPort = ports.some(({ name }) => name === demoPort);
+  if (hasDemoPort || !isInSubnet(address, demoAddress)) return [];
+  const vsctl = (...args: readonly string[]) => on(node, `${programPrefix}ovs-vsctl`, '--timeout=20', ...args);
   const demoInterfaceConditions = [
     `name=${demoPort}`,
     `external-ids:iface-id=${demoPort}`,
@@ -174,10 +176,10 @@ function planDemoLeftoverRemoval(
 }
 
 /**
- * A step that checks that the node's image can route workloads. The images of earlier versions give a workload its
- * address, but no routes.
+ * Returns a step that checks that the node's image can route workloads. The images of earlier versions give a workload
+ * its address, but no routes.
  */
-function routesStep(node: string): Step {
+function checkRoutingSupportStep(node: string): Step {
   return commandsStep(
     'routes',
     `Check that ${node} can route workloads`,

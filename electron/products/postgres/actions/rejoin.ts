@@ -60,14 +60,14 @@ export const rejoinAction = nodeAction({
   plan: planRejoin,
 });
 
-const standbySignal = `${postgresDataFolder}/standby.signal`;
+const standbySignalPath = `${postgresDataFolder}/standby.signal`;
 
 /**
  * The steps that bring back an old primary which is stopped, paused or disconnected, without letting it accept writes.
  */
 interface SafeReturn {
   readonly steps: readonly Step[];
-  /** The state of its server after these steps. */
+  /** The state of the old primary's server after these steps. */
   readonly kind: 'standby' | 'stopped';
 }
 
@@ -84,17 +84,16 @@ function planRejoin(actionRequest: NodeActionRequest): readonly Step[] {
   const node = safeReturn === null ? requireRunningActionNode(actionRequest) : actionRequest.node;
   const primary = requirePrimaryToFollow(database, node);
   refuseCutSource(actionRequest.request.name, database, node, primary);
-  const host = getPostgresHost(actionRequest, primary);
-  // A replica's kind is `active` (a primary), `standby`, `stopped`, or `none` (no data), among others. `initialKind` is
-  // the node's kind now, and `kind` is its kind after the safe return.
+  const primaryHost = getPostgresHost(actionRequest, primary);
+  // A replica's kind is `active` (a primary), `standby`, `stopped`, or `none` (no data), among others.
   const initialKind = findReplica(database, node)?.kind;
-  const kind = safeReturn?.kind ?? initialKind;
-  if (kind === 'none')
+  const kindAfterReturn = safeReturn?.kind ?? initialKind;
+  if (kindAfterReturn === 'none')
     throw new LabError('input/invalid', `${node} has no copy of the database.`, {
       field: 'node',
       fix: 'Finish the lab.',
     });
-  const isStopped = kind === 'stopped';
+  const isStopped = kindAfterReturn === 'stopped';
   const usesBaseBackup = actionRequest.settings['how'] === 'copy';
   // The command for a rejoin with a full copy, which is advised if `pg_rewind` cannot repair the node.
   const copySettings = { how: 'copy', ...(actionRequest.settings['force'] === true ? { force: true } : {}) };
@@ -104,16 +103,16 @@ function planRejoin(actionRequest: NodeActionRequest): readonly Step[] {
     node,
     settings: copySettings,
   });
-  const { prepare, replace } = usesBaseBackup
-    ? planBaseBackupReplacement(node, host)
-    : planRewindReplacement(node, host, { isStopped, copyCommand });
+  const { prepare: stepsBeforeStop, replace: stepsAfterStop } = usesBaseBackup
+    ? planBaseBackupReplacement(node, primaryHost)
+    : planRewindReplacement(node, primaryHost, { isStopped, copyCommand });
 
   const isUnresponsive = !respondsWithRole(database, node);
   const demotion = { does: 'demote', database, node } as const;
-  // The description of the node's extra commits (those that the primary lacks), once they have been found to change no
-  // user data, like the commits of a drill's clients. The description contains the number of commits, so after any
-  // later commit a new description differs from this one.
-  let harmlessCommits: string | null = null;
+  // The node's extra commits are those that the primary lacks. This holds their description once they have been found
+  // harmless, i.e. they change no user data. The description includes the number of commits, so it stops matching after
+  // any further commit.
+  let harmlessCommitsText: string | null = null;
   // The state of the node's replica when it last had nothing to lose.
   let lastSafeState: WalState | null = null;
 
@@ -121,30 +120,31 @@ function planRejoin(actionRequest: NodeActionRequest): readonly Step[] {
   // 1. Finds the node's extra commits, and checks whether they are harmless.
   // 2. Runs the guard, which fails without `force` if other commits or unlogged tables would be lost.
   // 3. Before the stop, and unless everything is to be copied, fails if `pg_rewind` could not repair the node.
-  // `kindAtCheck` is the kind of the node's replica at the time of the check.
-  async function compare(
+  async function compareWithPrimary(
     operator: Operator,
     replicaState: WalState | null,
     moment: 'before-stop' | 'after-stop',
-    kindAtCheck = kind,
+    kindAtCheck = kindAfterReturn,
   ): Promise<string> {
     const isBeforeStop = moment === 'before-stop';
     const primaryState = await queryWalState(operator, primary);
-    const extraCommits = await describeCommitLoss(operator, node, replicaState, primaryState);
+    const extraCommitsText = await describeCommitLoss(operator, node, replicaState, primaryState);
     const pair = { source: node, survivor: primary };
     const mayBeHarmless =
-      extraCommits !== null &&
+      extraCommitsText !== null &&
       isBeforeStop &&
       !isStopped &&
       !(await mayHaveWrittenSinceFork(operator, replicaState, primaryState));
-    // No digest from before the fault is known (null), so the node's digest is only compared with the primary's.
-    if (mayBeHarmless && (await hasOnlyTestRows(computeDataDigest, operator, pair, null)) === true)
-      harmlessCommits = extraCommits;
-    const hasNothingToLose = extraCommits === null || extraCommits === harmlessCommits;
+    if (
+      mayBeHarmless &&
+      (await hasOnlyTestRows(computeDataDigest, operator, pair, /* digestBeforeFault */ null)) === true
+    )
+      harmlessCommitsText = extraCommitsText;
+    const hasNothingToLose = extraCommitsText === null || extraCommitsText === harmlessCommitsText;
     if (hasNothingToLose) lastSafeState = replicaState;
     // Autovacuum may have committed an ANALYZE since the previous check, which is no loss either.
     else if (!isBeforeStop && (await hasOnlyAnalyzed(operator, lastSafeState, replicaState)))
-      harmlessCommits = extraCommits;
+      harmlessCommitsText = extraCommitsText;
     const mayStillBePrimary = kindAtCheck === 'active' || (isUnresponsive && safeReturn === null);
     const rewindObstacle =
       isBeforeStop && !usesBaseBackup ? await findRewindObstacle(operator, replicaState, primaryState) : null;
@@ -158,14 +158,14 @@ function planRejoin(actionRequest: NodeActionRequest): readonly Step[] {
       ],
       comparer: {
         ...postgresReplicaComparer,
-        findMissingWrites: () => Promise.resolve(extraCommits === harmlessCommits ? null : extraCommits),
+        findMissingWrites: () => Promise.resolve(extraCommitsText === harmlessCommitsText ? null : extraCommitsText),
       },
       consent: getActionConsent(
         'rejoin',
         actionRequest,
         usesBaseBackup || rewindObstacle !== null ? { how: 'copy' } : {},
       ),
-      // The advice for a refusal. There is none for unlogged tables on a server that `pg_dump` cannot reach.
+      // A refusal advises a dump, unless it concerns unlogged tables on a server that `pg_dump` cannot reach.
       advice: (losingChanges) =>
         isUnresponsive && losingChanges.includes(demotion)
           ? null
@@ -173,10 +173,9 @@ function planRejoin(actionRequest: NodeActionRequest): readonly Step[] {
     });
     if (rewindObstacle !== null)
       throw new LabError('input/invalid', `pg_rewind cannot repair ${node}: ${rewindObstacle}.`, { fix: copyCommand });
-    return (
-      acceptedLosses ??
-      `${primary} has ${extraCommits === null ? `every commit of ${node}` : `all data of ${node}, apart from rows of test clients`}.`
-    );
+    const whatPrimaryHas =
+      extraCommitsText === null ? `every commit of ${node}` : `all data of ${node}, apart from rows of test clients`;
+    return acceptedLosses ?? `${primary} has ${whatPrimaryHas}.`;
   }
 
   return [
@@ -184,11 +183,11 @@ function planRejoin(actionRequest: NodeActionRequest): readonly Step[] {
     ...(safeReturn !== null && initialKind === 'active'
       ? [
           procedureStep('compare-apart', `Check what only ${node} has`, async (operator) =>
-            compare(operator, await queryWalState(operator, node), 'before-stop', initialKind),
+            compareWithPrimary(operator, await queryWalState(operator, node), 'before-stop', initialKind),
           ),
         ]
       : []),
-    // An old primary that cannot be queried is checked for unlogged tables by its files, for the same reason.
+    // The restart also threatens the unlogged tables of an unresponsive old primary. Those are found by their files.
     ...(safeReturn !== null && isUnresponsive
       ? guardSteps(
           'unlogged',
@@ -202,53 +201,65 @@ function planRejoin(actionRequest: NodeActionRequest): readonly Step[] {
       : []),
     ...(safeReturn?.steps ?? []),
     procedureStep('compare', `Check what only ${node} has`, async (operator) => {
-      await checkReplicationLogin(operator, node, primary, host);
+      await checkReplicationLogin(operator, node, primary, primaryHost);
       const replicaState =
         safeReturn?.kind === 'standby' ? queryWalState(operator, node) : readWalState(operator, database, node);
-      return compare(operator, await replicaState, 'before-stop');
+      return compareWithPrimary(operator, await replicaState, 'before-stop');
     }),
-    ...prepare,
+    ...stepsBeforeStop,
     ...(isStopped ? [] : [stopServersStep(`Stop the server of ${node}`, [node])]),
     // Compare again after the stop, because a primary accepts writes until then.
-    ...(isStopped || kind === 'standby'
+    ...(isStopped || kindAfterReturn === 'standby'
       ? []
       : [
           procedureStep('compare-again', `Check the last writes of ${node}`, async (operator) =>
-            compare(operator, await readStoppedWalState(operator, node), 'after-stop'),
+            compareWithPrimary(operator, await readStoppedWalState(operator, node), 'after-stop'),
           ),
         ]),
-    ...replace,
-    procedureStep('slot', `Check the settings that ${node} got from ${primary}`, async (operator) => {
-      const slot = await ensureReplicationSlot(operator, node, primary);
-      const delay = await operator.run(psqlQueryCommand(node, 'SHOW recovery_min_apply_delay'));
-      return [
-        ...(slot === null ? [] : [`${primary} has the slot ${slot}.`]),
-        ...(delay === '0' ? [] : [`${node} applies changes ${delay} late (recovery_min_apply_delay).`]),
-      ].join(' ');
-    }),
-    {
-      kind: 'wait',
-      id: 'settled',
-      title: `Wait until ${node} replicates`,
-      node,
-      timeout: 60_000,
-      unmet: (view) => {
-        const observed = view.databases.find(({ id }) => id === database.id);
-        return observed === undefined ? 'PostgreSQL is not observed' : missingStandby(observed, node);
-      },
-      script: [replicationStatusCommand(primary)],
-    },
+    ...stepsAfterStop,
+    checkReplicationSettingsStep(node, primary),
+    waitForReplicationStep(database, node, primary),
   ];
 }
 
 /**
- * Returns the primary that `node` is to follow. In a split brain of two primaries, that is the other one.
+ * Returns the step that makes sure that the primary has the standby's replication slot, and reports any apply delay.
+ */
+function checkReplicationSettingsStep(node: string, primary: string): Step {
+  return procedureStep('slot', `Check the settings that ${node} got from ${primary}`, async (operator) => {
+    const slot = await ensureReplicationSlot(operator, node, primary);
+    const delay = await operator.run(psqlQueryCommand(node, 'SHOW recovery_min_apply_delay'));
+    return [
+      ...(slot === null ? [] : [`${primary} has the slot ${slot}.`]),
+      ...(delay === '0' ? [] : [`${node} applies changes ${delay} late (recovery_min_apply_delay).`]),
+    ].join(' ');
+  });
+}
+
+function waitForReplicationStep(database: DatabaseView, node: string, primary: string): Step {
+  return {
+    kind: 'wait',
+    id: 'settled',
+    title: `Wait until ${node} replicates`,
+    node,
+    timeout: 60_000,
+    unmet: (view) => {
+      const observed = view.databases.find(({ id }) => id === database.id);
+      return observed === undefined ? 'PostgreSQL is not observed' : missingStandby(observed, node);
+    },
+    script: [replicationStatusCommand(primary)],
+  };
+}
+
+/**
+ * Returns the primary that `node` is to follow. If `node` is one of two primaries in a split brain, that is the other
+ * one.
  * @throws LabError 'input/invalid' with field `node`
  */
 export function requirePrimaryToFollow(database: DatabaseView, node: string): string {
   const { leaders } = getQuorum(database);
-  const [otherPrimary, thirdPrimary] = leaders.filter((leader) => leader !== node);
-  if (otherPrimary !== undefined && thirdPrimary === undefined) return otherPrimary;
+  const [otherPrimary, ...furtherPrimaries] = leaders.filter((leader) => leader !== node);
+  if (otherPrimary !== undefined && furtherPrimaries.length === 0) return otherPrimary;
   const isOnlyPrimary = leaders.length === 1 && leaders[0] === node;
   if (isOnlyPrimary)
     throw new LabError('input/invalid', `${node} is the only primary.`, {
@@ -266,23 +277,22 @@ function planSafeReturn(actionRequest: NodeActionRequest, database: DatabaseView
   const { node } = actionRequest;
   // The node gets an empty `standby.signal`, so that it starts as a standby. The file is writable for all, because the
   // engine creates it as root and pg_rewind writes it again as postgres.
-  const isolation = planIsolatedRestart(actionRequest, [database], {
-    file: { path: standbySignal, mode: 0o666, edit: () => '' },
+  const isolatedRestart = planIsolatedRestart(actionRequest, [database], {
+    file: { path: standbySignalPath, mode: 0o666, edit: () => '' },
   });
-  // The isolation's `wake` steps make the node run while it is still disconnected from the others, and `reconnect`
-  // connects it again. `startsServers` is true if `wake` starts the node, rather than resuming it or leaving it
-  // running.
-  if (isolation === null) return null;
-  if (!isolation.startsServers && findReplica(database, node)?.kind === 'stopped')
-    return { steps: [...isolation.wake, isolation.reconnect], kind: 'stopped' };
+  // `startsServers` is true if the node is started, rather than resumed or left running. If it is not, a stopped server
+  // stays stopped, and so accepts no writes.
+  if (isolatedRestart === null) return null;
+  if (!isolatedRestart.startsServers && findReplica(database, node)?.kind === 'stopped')
+    return { steps: [...isolatedRestart.wake, isolatedRestart.reconnect], kind: 'stopped' };
   // Makes sure that the server runs as a standby before it is reconnected. A server that is still a primary gets
   // `standby.signal` and a restart, which empties its unlogged tables.
   const blockWritesStep = procedureStep('hold', `Refuse writes on ${node}`, async (operator) => {
-    if (isolation.startsServers) await operator.run(awaitServer(node));
-    const canQuery = isolation.startsServers || respondsWithRole(database, node);
+    if (isolatedRestart.startsServers) await operator.run(awaitServer(node));
+    const canQuery = isolatedRestart.startsServers || respondsWithRole(database, node);
     const isStandby = canQuery && (await operator.run(psqlQueryCommand(node, 'SELECT pg_is_in_recovery()'))) === 't';
     if (!isStandby) {
-      if (isolation.startsServers)
+      if (isolatedRestart.startsServers)
         await runGuard(operator, {
           changes: [{ does: 'demote', database, node }],
           comparer: {
@@ -291,13 +301,13 @@ function planSafeReturn(actionRequest: NodeActionRequest, database: DatabaseView
           },
           consent: getActionConsent('rejoin', actionRequest),
         });
-      await operator.run(asPostgres(node, 'touch', standbySignal));
+      await operator.run(asPostgres(node, 'touch', standbySignalPath));
       await operator.run(restartServer(node));
     }
-    // Clear the setting for the previous primary, which could send this server a timeline with which it could not start
-    // again.
+    // Clear the connection to the previous primary. That primary could otherwise send this server a timeline with which
+    // this server could not start again.
     await operator.run(psqlCommand(node, 'ALTER SYSTEM RESET primary_conninfo', 'SELECT pg_reload_conf()'));
     return `${node} can only be read.`;
   });
-  return { steps: [...isolation.wake, blockWritesStep, isolation.reconnect], kind: 'standby' };
+  return { steps: [...isolatedRestart.wake, blockWritesStep, isolatedRestart.reconnect], kind: 'standby' };
 }

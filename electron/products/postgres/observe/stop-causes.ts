@@ -8,23 +8,23 @@ import { settingTooLowError } from './server-log.ts';
 import type { ServerStop } from './stop-reason.ts';
 import { adviseShellCommand } from './shell-advice.ts';
 
-const deliberateStop = /received \w+ shutdown request|unexpected postmaster exit/;
+const deliberateStopPattern = /received \w+ shutdown request|unexpected postmaster exit/;
 
 /**
  * Whether nothing is known that would keep a stopped server from starting, i.e. somebody has simply stopped or killed
- * it.
+ * it. `stop.quote` is the log line that gives the reason for the stop.
  */
 export const canServerStart = (stop: ServerStop | null): boolean =>
-  stop?.quote == null || deliberateStop.test(stop.quote.text);
+  stop?.quote == null || deliberateStopPattern.test(stop.quote.text);
 
 /** A PostgreSQL server that is stopped while its node is running. */
 export interface StoppedServer {
   readonly lab: string;
   readonly replica: Replica;
   readonly stop: ServerStop;
-  /** The node with a running primary, or null. */
+  /** The node with a running primary, or null if no primary is running. */
   readonly primary: string | null;
-  /** The other nodes whose server is also a primary, even if it is down or unreachable. */
+  /** The other nodes whose server is configured as a primary, even if it is down or unreachable. */
   readonly rivals: readonly string[];
 }
 
@@ -34,25 +34,26 @@ export interface StoppedServer {
  */
 export function adviseOnStoppedServer({ lab, replica, stop, primary, rivals }: StoppedServer): Advice {
   const { node } = replica;
-  // The stopped server was a primary, and another one has taken over.
-  const isReplaced = replica.leads === true && primary !== null;
-  const startRemedy = actionRemedy(isReplaced ? 'rejoin' : 'start-server', node);
-  const startHint = isReplaced ? `It would start as a second primary. Let it follow ${primary}` : 'Start it';
-  const quote = stop.quote === null ? {} : { quote: stop.quote };
-  if (replica.leads === true && primary === null && rivals.length > 0)
+  const wasPrimary = replica.leads === true;
+  const isReplacedPrimary = wasPrimary && primary !== null;
+  const startRemedy = actionRemedy(isReplacedPrimary ? 'rejoin' : 'start-server', node);
+  const startHint = isReplacedPrimary ? `It would start as a second primary. Let it follow ${primary}` : 'Start it';
+  const quoteField = stop.quote === null ? {} : { quote: stop.quote };
+  if (wasPrimary && primary === null && rivals.length > 0)
     return {
       fix: `${formatList([node, ...rivals].toSorted())} are primaries. Start only the one that was promoted last.`,
-      ...quote,
+      ...quoteField,
     };
-  if (canServerStart(stop)) return { ...advise(lab, startHint, startRemedy), ...quote };
+  if (canServerStart(stop)) return { ...advise(lab, startHint, startRemedy), ...quoteField };
   const thenStart = `Then: ${quoteRemedy(lab, startRemedy)}`;
   const repairThenStart = (repair: string): Advice => ({ fix: `${repair} ${thenStart}` });
-  const runThenStart = (lead: string, command: string): Advice => {
-    const { fix, remedies } = adviseShellCommand(lead, node, command);
+  const runThenStart = (introduction: string, command: string): Advice => {
+    const { fix, remedies } = adviseShellCommand(introduction, node, command);
     return { fix: `${fix}. ${thenStart}`, remedies };
   };
+  // Each `advice` function receives the match of its pattern.
   const knownCauses: readonly KnownCause[] = [
-    { pattern: noSpaceError, advice: ({ input }) => repairThenStart(adviseOnNoSpaceError(node, input)) },
+    { pattern: noSpaceError, advice: ({ input: logLine }) => repairThenStart(adviseOnNoSpaceError(node, logLine)) },
     {
       pattern: settingTooLowError,
       advice: ([, name = '', value = '']) =>
@@ -91,7 +92,7 @@ export function adviseOnStoppedServer({ lab, replica, stop, primary, rivals }: S
     },
   ];
   // Damaged data can only be repaired by copying a running primary.
-  const damaged: KnownCause = {
+  const damagedDataCause: KnownCause = {
     pattern: /could not locate a valid checkpoint record/,
     advice: () =>
       advise(lab, `Copy everything from ${primary}. This asks for force if ${node} may have writes of its own`, {
@@ -101,5 +102,5 @@ export function adviseOnStoppedServer({ lab, replica, stop, primary, rivals }: S
         settings: { how: 'copy' },
       }),
   };
-  return explainError(stop.quote, primary === null ? knownCauses : [...knownCauses, damaged]);
+  return explainError(stop.quote, primary === null ? knownCauses : [...knownCauses, damagedDataCause]);
 }

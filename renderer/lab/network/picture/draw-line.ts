@@ -23,13 +23,14 @@ import { truncateMiddle, estimateTextWidth } from './text.ts';
  */
 export function drawDiagramLine(
   line: DiagramLine,
-  { points, unsharedPoints, label: bounds }: DiagramLinePath,
+  { points, unsharedPoints, label: labelBounds }: DiagramLinePath,
   scale: number,
 ): DiagramFigure {
   const strokeScale = Math.min(scale, 8);
+  const arrowheadScale = Math.min(scale, 2);
   const wholePath = buildRoundedPath(points);
   // Several lines can run together for a stretch, which only one of them draws. `unsharedPoints` is the part that this
-  // line draws. The bold line of a trace uses the whole path.
+  // line draws.
   const unsharedPath = buildRoundedPath(unsharedPoints);
   const hasTexts = scale <= maxLabelScale;
   const plainAttributes = {
@@ -40,26 +41,26 @@ export function drawDiagramLine(
     'stroke-dasharray': hasTexts ? `${2 * strokeScale} ${4 * strokeScale}` : 'none',
   };
   const tracedAttributes = { d: wholePath, fill: 'none', stroke: toPaint('accent'), 'stroke-width': 2.5 * strokeScale };
-  // For each end of the line, `leavingHopNumbers` has the number of the trace's step that leaves from that end, or
-  // null.
-  const tracedShapes = line.leavingHopNumbers.flatMap((hop, endIndex): readonly SvgShape[] => {
-    if (hop === null) return [];
+  // `leavingHopNumbers` has an entry for each end of the line: the number of the trace's hop that leaves from that end,
+  // or null if the packet does not travel that way.
+  const tracedShapes = line.leavingHopNumbers.flatMap((hopNumber, endIndex): readonly SvgShape[] => {
+    if (hopNumber === null) return [];
     const travelledPoints = endIndex === 0 ? points : points.toReversed();
     return [
-      { tag: 'path', attributes: tracedAttributes, hop },
-      { ...drawArrowhead(travelledPoints, Math.min(scale, 2)), hop },
+      { tag: 'path', attributes: tracedAttributes, hop: hopNumber },
+      { ...drawArrowhead(travelledPoints, arrowheadScale), hop: hopNumber },
     ];
   });
-  const name = [line.name, line.address, line.status?.text].filter(Boolean).join(', ');
-  const shapes = [
-    ...(line.isSearchMatch ? [rectShape(bounds, 4, 'accent-soft')] : []),
-    ...(hasTexts ? drawLabel(line, points, bounds, scale) : []),
+  const accessibleName = [line.name, line.address, line.status?.text].filter(Boolean).join(', ');
+  const labelShapes = [
+    ...(line.isSearchMatch ? [rectShape(labelBounds, /* radius */ 4, 'accent-soft')] : []),
+    ...(hasTexts ? drawLabel(line, points, labelBounds, scale) : []),
   ];
   return {
     outline: wholePath,
     clickPath: unsharedPath,
     shapes: [{ tag: 'path', attributes: plainAttributes }, ...tracedShapes],
-    targets: [{ key: line.id, ids: line.ports, name, bounds, shapes }],
+    targets: [{ key: line.id, ids: line.ports, name: accessibleName, bounds: labelBounds, shapes: labelShapes }],
   };
 }
 
@@ -67,11 +68,12 @@ export function drawDiagramLine(
 function drawLabel(
   { address, status }: DiagramLine,
   points: readonly DiagramPoint[],
-  bounds: DiagramRect,
+  labelBounds: DiagramRect,
   scale: number,
 ): readonly SvgShape[] {
-  const { y } = getRectCentre(bounds);
-  const maxWidth = bounds.width - 8;
+  const { y } = getRectCentre(labelBounds);
+  const padding = 4;
+  const maxWidth = labelBounds.width - 2 * padding;
   const font = { ...diagramFonts.small, size: diagramFonts.small.size * scale };
   const monoFont = { ...diagramFonts.smallMono, size: font.size };
   const statusText = truncateMiddle(status?.text ?? '', font, maxWidth);
@@ -80,12 +82,14 @@ function drawLabel(
   const addressText = hasRoomForAddress ? truncateMiddle(address, monoFont, maxWidth) : '';
   const gapAfterAddress = statusText === '' ? 0 : boxMeasures.gap;
   const addressWidth = addressText === '' ? 0 : estimateTextWidth(addressText, monoFont) + gapAfterAddress;
+  const [maxDistanceX, maxDistanceY] = [6, 400];
   const isNearRightEdge = (point: DiagramPoint) =>
-    Math.abs(point.x - bounds.x - bounds.width) <= 6 && Math.abs(point.y - y) < 400;
-  // The label's rectangle is sized for larger texts. If the line runs along the rectangle's right edge, align the texts
-  // to the right, so that they stay next to the line.
-  const isLeftOfLine = points.some(isNearRightEdge);
-  const x = bounds.x + 4 + (isLeftOfLine ? maxWidth - addressWidth - estimateTextWidth(statusText, font) : 0);
+    Math.abs(point.x - labelBounds.x - labelBounds.width) <= maxDistanceX && Math.abs(point.y - y) < maxDistanceY;
+  // The label's rectangle is sized for the largest text scale. If the line runs along the rectangle's right edge, align
+  // the texts to the right, so that they stay next to the line.
+  const isLabelLeftOfLine = points.some(isNearRightEdge);
+  const alignmentOffset = isLabelLeftOfLine ? maxWidth - addressWidth - estimateTextWidth(statusText, font) : 0;
+  const x = labelBounds.x + padding + alignmentOffset;
   return [
     textShape(addressText, { x, y }, monoFont, 'ink-3'),
     textShape(statusText, { x: x + addressWidth, y }, font, status?.tone === 'fault' ? 'danger' : 'ink'),
@@ -100,16 +104,19 @@ function getPointTowards(from: DiagramPoint, to: DiagramPoint, distance: number)
 
 /** Builds an SVG path through the points, with a curve at each corner. A curve uses at most half of a segment. */
 function buildRoundedPath(points: readonly DiagramPoint[]): string {
-  const text = ({ x, y }: DiagramPoint) => `${x} ${y}`;
+  const formatPoint = ({ x, y }: DiagramPoint) => `${x} ${y}`;
   return points
-    .map((at, index) => {
+    .map((point, index) => {
       const [before, after] = [points[index - 1], points[index + 1]];
-      if (before === undefined || after === undefined) return `${index === 0 ? 'M' : 'L'}${text(at)}`;
+      const isEndOfPath = before === undefined || after === undefined;
+      if (isEndOfPath) return `${index === 0 ? 'M' : 'L'}${formatPoint(point)}`;
       const radius = Math.min(
         lineCornerRadius,
-        ...[before, after].map(({ x, y }) => Math.hypot(x - at.x, y - at.y) / 2),
+        ...[before, after].map(({ x, y }) => Math.hypot(x - point.x, y - point.y) / 2),
       );
-      return `L${text(getPointTowards(at, before, radius))}Q${text(at)} ${text(getPointTowards(at, after, radius))}`;
+      const curveStart = getPointTowards(point, before, radius);
+      const curveEnd = getPointTowards(point, after, radius);
+      return `L${formatPoint(curveStart)}Q${formatPoint(point)} ${formatPoint(curveEnd)}`;
     })
     .join('');
 }

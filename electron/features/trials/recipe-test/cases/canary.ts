@@ -9,49 +9,54 @@ import { describeNodesMissingWrite } from '../writing/judge-fault.ts';
 /**
  * The recipe-test cases that verify the recipe's test client (its `canary` scripts), on which all later cases rely.
  *
- * The client makes numbered writes. `write` stores a number, `has` tests for one, `list` prints all, and `remove`
- * deletes them. Each client has its own series of numbers, whose name the scripts and messages call the drill.
+ * The client makes numbered writes. The script `write` stores a number, `has` tests for one, `list` prints all, and
+ * `remove` deletes them. `prepare` sets the database up for them. `probe` and `probeFollower` test a server without
+ * writing. Each client has its own series of numbers, which the messages call its drill.
  */
 export const canaryCases: readonly FolderCase[] = [
-  { id: 'canary/writes', title: 'The client finds its writes, and no others', quick: true, run: tryWrites },
-  { id: 'canary/stopped', title: 'With all servers stopped, no write is acknowledged', quick: true, run: tryStopped },
+  {
+    id: 'canary/writes',
+    title: 'The client finds its writes, and no others',
+    quick: true,
+    run: checkScriptsOnHealthyLab,
+  },
+  {
+    id: 'canary/stopped',
+    title: 'With all servers stopped, no write is acknowledged',
+    quick: true,
+    run: checkScriptsWithServersStopped,
+  },
 ];
 
-/**
- * Checks each script on a healthy lab: `prepare` can run twice, a `write` from any node reaches all replicas, `has` and
- * `list` report only real writes, `probe` succeeds, and `remove` leaves the writes of another client alone.
- * `runUntilSuccess` retries a script, and returns null if it never succeeds.
- */
-async function tryWrites(context: FolderCaseContext): Promise<void> {
+/** Checks each script on a healthy lab. */
+async function checkScriptsOnHealthyLab(context: FolderCaseContext): Promise<void> {
   const client = await prepareLabWithWrite(context, getLabShape(context.recipe));
   const { lab } = client;
   // `failure` says what happened instead of the expected outcome, and is null if the check has passed.
   const reportCheck = (what: string, expected: string, failure: string | null) =>
     context.report(buildCheck(what, expected, failure, client.lastFailure));
+  const describeRunFailure = (successfulRun: unknown) => (successfulRun === null ? 'it fails' : null);
   if (client.canary.prepare !== null)
-    reportCheck(
-      'prepare, a second time',
-      'it succeeds',
-      (await client.runUntilSuccess('prepare')) === null ? 'it fails' : null,
-    );
+    reportCheck('prepare, a second time', 'it succeeds', describeRunFailure(await client.runUntilSuccess('prepare')));
   for (const node of lab.usableNodes)
     reportCheck(
       `write from ${node}`,
       'all copies get it',
-      await describeUnstoredWrite(client, await client.write([node])),
+      await verifyWriteReplicated(client, await client.write([node])),
     );
 
   const unwrittenNumber = client.nextWriteNumber();
-  await tryUnwritten(context, client, unwrittenNumber);
+  await checkUnwrittenIsAbsent(context, client, unwrittenNumber);
+  // The next check must not show the output of an earlier failure.
   client.lastFailure = [];
-  const stored = await client.list();
+  const listedNumbers = await client.list();
   // `list` must print the series name and the number of each write.
-  reportCheck('list', 'a line DRILL N for each write', describeWrongList(stored, client.rows, unwrittenNumber));
+  reportCheck('list', 'a line DRILL N for each write', describeWrongList(listedNumbers, client.rows, unwrittenNumber));
   if (client.canary.probe !== null)
     reportCheck(
       'probe',
       'it succeeds',
-      (await client.runUntilSuccess('probe', () => getProbeVariables(client))) === null ? 'it fails' : null,
+      describeRunFailure(await client.runUntilSuccess('probe', () => getProbeVariables(client))),
     );
 
   const otherClient = await prepareLabWithWrite(context, getLabShape(context.recipe));
@@ -69,25 +74,25 @@ function getProbeVariables({ lab, roles }: CanaryClient): { readonly server: str
 }
 
 /** Checks that the `has` script reports a number that was never written as absent, on every node. */
-async function tryUnwritten({ report }: FolderCaseContext, client: CanaryClient, n: number): Promise<void> {
+async function checkUnwrittenIsAbsent({ report }: FolderCaseContext, client: CanaryClient, n: number): Promise<void> {
   for (const node of client.lab.usableNodes) {
     const result = await client.run('has', node, { n });
     const details = formatScriptOutput('canary.has', node, result);
     const expectedResponse = 'no';
     const wrongResponse = result.exitCode === 0 ? 'yes' : null;
     const check = buildCheck(`has on ${node}, for another number`, expectedResponse, wrongResponse, details);
-    // Output on stderr earns a warning, because drills take it to mean that the replica cannot be read.
+    // Output on stderr earns a warning, because a trial takes such output to mean that the replica cannot be read.
     const isNoisy = check.result === 'passed' && result.stderr.trim() !== '';
     report(isNoisy ? { ...check, happened: 'no, but with errors on stderr', result: 'warning', details } : check);
   }
 }
 
 /**
- * Returns why write `n` has not reached all replicas. If it has, adds it to the client's expected rows and returns
- * null.
+ * Checks that write `n` has reached all replicas. If so, adds it to the rows that the client expects, and returns null.
+ * Otherwise returns what went wrong.
  * @param n null if the write failed
  */
-async function describeUnstoredWrite(client: CanaryClient, n: number | null): Promise<string | null> {
+async function verifyWriteReplicated(client: CanaryClient, n: number | null): Promise<string | null> {
   if (n === null) return 'it fails';
   const nodesMissingWrite = await client.findNodesMissingWrite(n);
   if (nodesMissingWrite.length > 0) return `it was acknowledged, but ${describeNodesMissingWrite(nodesMissingWrite)}`;
@@ -96,18 +101,18 @@ async function describeUnstoredWrite(client: CanaryClient, n: number | null): Pr
 }
 
 /**
- * Returns what is wrong with the output of `list` (`stored`, or null if it failed), or null if it has the expected
- * `rows`.
+ * Returns what is wrong with the output of the `list` script, or null if it is right.
+ * @param listedNumbers null if the script failed
  */
 function describeWrongList(
-  stored: ReadonlySet<number> | null,
-  rows: ReadonlySet<number>,
+  listedNumbers: ReadonlySet<number> | null,
+  expectedNumbers: ReadonlySet<number>,
   unwrittenNumber: number,
 ): string | null {
-  if (stored === null) return 'it fails';
-  const missing = [...rows].filter((n) => !stored.has(n));
-  if (missing.length > 0) return `${missing.length} of ${rows.size} are missing`;
-  return stored.has(unwrittenNumber) ? 'it has a number that was not written' : null;
+  if (listedNumbers === null) return 'it fails';
+  const missing = [...expectedNumbers].filter((n) => !listedNumbers.has(n));
+  if (missing.length > 0) return `${missing.length} of ${expectedNumbers.size} are missing`;
+  return listedNumbers.has(unwrittenNumber) ? 'it has a number that was not written' : null;
 }
 
 /**
@@ -117,13 +122,13 @@ function describeWrongList(
 async function describeFailedRemoval(client: CanaryClient, otherClient: CanaryClient): Promise<string | null> {
   if ((await client.runUntilSuccess('remove')) === null) return 'it fails';
   if ((await client.runUntilSuccess('remove')) === null) return 'it fails if there are none';
-  if (!(await client.lab.waitUntil(client.timeoutMs, async () => (await client.list())?.size === 0)))
-    return 'list fails, or still has them';
+  const isListEmpty = async () => (await client.list())?.size === 0;
+  if (!(await client.lab.waitUntil(client.timeoutMs, isListEmpty))) return 'list fails, or still has them';
   return (await otherClient.countLostRows()) === 0 ? null : 'those of another drill are gone, too';
 }
 
 /** Checks that writes and probes fail from every node while all servers are stopped. */
-async function tryStopped(context: FolderCaseContext): Promise<void> {
+async function checkScriptsWithServersStopped(context: FolderCaseContext): Promise<void> {
   const { recipe, labFixture, report } = context;
   const client = await prepareLabWithWrite(context, getLabShape(recipe));
   const { lab } = client;
@@ -132,9 +137,11 @@ async function tryStopped(context: FolderCaseContext): Promise<void> {
   await runFaultsAndRecover(context, client, async () => {
     if (services.length > 0) await stopServices(lab, lab.usableNodes, services);
     else await killServers(context, client);
-    const scriptNames = (['write', 'probe', 'probeFollower'] as const).filter((name) => client.canary[name] != null);
-    const attempts = await Promise.all(
-      scriptNames.flatMap((name) =>
+    const definedScriptNames = (['write', 'probe', 'probeFollower'] as const).filter(
+      (name) => client.canary[name] != null,
+    );
+    const checks = await Promise.all(
+      definedScriptNames.flatMap((name) =>
         lab.usableNodes.map(async (node) => {
           const result = await client.run(
             name,
@@ -151,9 +158,9 @@ async function tryStopped(context: FolderCaseContext): Promise<void> {
         }),
       ),
     );
-    for (const check of attempts) report(check);
-    // After a failed check, the lab is left as it is.
-    const shouldRecover = attempts.every(({ result }) => result !== 'failed');
+    for (const check of checks) report(check);
+    // After a failed check, the lab is not recovered.
+    const shouldRecover = checks.every(({ result }) => result !== 'failed');
     // Without services, nothing would restart the killed servers, so the lab cannot be reused.
     if (shouldRecover && services.length === 0) await labFixture.discard();
     return shouldRecover;
@@ -162,10 +169,10 @@ async function tryStopped(context: FolderCaseContext): Promise<void> {
 
 /** Kills the servers on all nodes, for recipes without services. Nothing restarts them afterwards. */
 async function killServers({ recipe }: FolderCaseContext, { lab }: CanaryClient): Promise<void> {
-  for (const { id, kill, user } of recipe.databases) {
-    if (kill === null) continue;
+  for (const { id, kill: killScript, user } of recipe.databases) {
+    if (killScript === null) continue;
     const killOn = async (node: string) => {
-      await runScriptOrThrow(lab, node, `kill of ${id}`, { text: kill, user, kind: 'node' });
+      await runScriptOrThrow(lab, node, `kill of ${id}`, { text: killScript, user, kind: 'node' });
     };
     await waitForAll(lab.usableNodes.map(killOn));
   }

@@ -15,18 +15,17 @@ export function lintShellCommand(
   reportError: ReportProblem,
   warn: ReportProblem,
 ): void {
-  // `maskedText` is the command with quoted and escaped text replaced by `_`. `missingSyntax` is e.g. a closing quote,
-  // and `expanded` has the variables that the shell would expand.
   const { maskedText, missingSyntax, expandedVariables } = scanShell(text);
   if (context.removed.has(node)) warn(`An earlier command removes ${node}.`);
   if (missingSyntax !== null) warn(`This command lacks ${missingSyntax}.`);
-  // Finds a line that ends in `\` and spaces, where the backslash is an escape (`_` in `maskedText`) after whitespace.
+  // A backslash that is meant to continue the line follows whitespace, and is unquoted. `maskedText` has `_` in place
+  // of such a backslash.
   const hasSpaceAfterContinuation = [...text.matchAll(/\\[ \t]+$/gm)].some(
     ({ index }) => maskedText[index] === '_' && /\s/.test(maskedText[index - 1] ?? ''),
   );
   if (hasSpaceAfterContinuation)
     warn('A space after `\\` keeps this command from continuing in the next line.', 'Remove the space.');
-  // `> ls` and `$ls` are probably meant as a prompt and a command.
+  // `> ls` and `$ls` are probably meant as a prompt and a command. `> ./file` is a real redirection.
   const [, promptSign, textAfterSign = ''] = /^(> |\$(?=[a-z]))(.*)/.exec(text) ?? [];
   if (promptSign !== undefined && !textAfterSign.startsWith('.') && looksLikeCommand(textAfterSign, context))
     warn(`\`${promptSign.trim()}\` is not read as a prompt here.`, 'If it is one, write `$` and a space.');
@@ -34,41 +33,48 @@ export function lintShellCommand(
 }
 
 /** Matches the variables that a shell sets itself. */
-const shellVariables = /^(?:_|PWD|OLDPWD|HOME|PATH|USER|HOSTNAME|SHELL|RANDOM|SECONDS|REPLY|IFS|E?UID|PPID|BASH\w*)$/;
+const builtinVariablePattern =
+  /^(?:_|PWD|OLDPWD|HOME|PATH|USER|HOSTNAME|SHELL|RANDOM|SECONDS|REPLY|IFS|E?UID|PPID|BASH\w*)$/;
 
 /**
  * Reports variables that would be empty when the command runs, and records the variables that the command assigns. A
- * variable has a value if an earlier command saved its output under that name (`save=NAME`), if this command assigns
- * it, if the front matter's `find` defines it, or if it is predefined. Unknown names in capitals are accepted, because
- * they can come from the node's environment, e.g. `$PGDATA`.
+ * variable has a value in these cases:
+ * - An earlier command saved its output under that name (`save=NAME`).
+ * - This command assigns it.
+ * - It stands for a node, as defined under `find` in the front matter.
+ * - It is predefined.
+ * @param expandedVariables the variables that the shell would expand, e.g. not those in single quotes
  */
 function checkVariables(
   text: string,
-  expanded: ReadonlySet<string>,
+  expandedVariables: ReadonlySet<string>,
   context: ParseContext,
   reportError: ReportProblem,
   warn: ReportProblem,
 ): void {
-  const { saved, assigned, nodes } = context;
+  const { saved: savedVariables, assigned: assignedShellVariables, nodes: nodeReferences } = context;
   const assignedHere = listAssignedVariables(text);
   for (const name of listShellVariables(text)) {
-    const isFindVariable = nodes.includes(`$${name}`);
-    const isPredefined = name === 'lab' || shellVariables.test(name);
-    if (saved.has(name) || assignedHere.has(name) || isFindVariable || isPredefined) continue;
-    // Do not suggest a typo for short names, because any two of them are similar.
-    const suggestion = name.length > 2 && !assigned.has(name) ? didYouMean(name, [...saved]) : null;
+    const isNodeVariable = nodeReferences.includes(`$${name}`);
+    const isPredefined = name === 'lab' || builtinVariablePattern.test(name);
+    if (savedVariables.has(name) || assignedHere.has(name) || isNodeVariable || isPredefined) continue;
+    // Do not assume a typo in a short name, because any two short names are similar.
+    const suggestion =
+      name.length > 2 && !assignedShellVariables.has(name) ? didYouMean(name, [...savedVariables]) : null;
     const message = `No earlier command saves $${name}.`;
+    // A name in capitals can come from the node's environment, e.g. `$PGDATA`. `$PASSWORD` is an exception, because
+    // a recorded walkthrough has it in place of a password.
+    const mayComeFromEnvironment = !/[a-z]/.test(name) && name !== 'PASSWORD';
     if (suggestion !== null) reportError(message, `Did you mean $${suggestion}?`);
-    else if (assigned.has(name) && expanded.has(name))
+    else if (assignedShellVariables.has(name) && expandedVariables.has(name))
       warn(
         `$${name} is set by another command, which can run in another shell.`,
         `Put both in one fence, or print the value in one with \`save=${name}\`.`,
       );
-    // `$PASSWORD` is reported despite its capitals, because a recorded walkthrough has it in place of a password.
-    else if (expanded.has(name) && (/[a-z]/.test(name) || name === 'PASSWORD'))
+    else if (expandedVariables.has(name) && !mayComeFromEnvironment)
       warn(message, `Write a value, or add \`save=${name}\` to the command that prints it.`);
   }
-  for (const name of assignedHere) assigned.add(name);
+  for (const name of assignedHere) assignedShellVariables.add(name);
 }
 
 /**
@@ -78,5 +84,6 @@ function listAssignedVariables(text: string): ReadonlySet<string> {
   const assignmentTargets = text.match(/\b\w+(?=\+?=)/g) ?? [];
   const builtinCalls =
     text.match(/\b(?:for|select|getopts|read|readarray|mapfile|local|declare|printf -v)\b[^\n;]*/g) ?? [];
-  return new Set([...assignmentTargets, ...builtinCalls.flatMap((words) => words.match(/(?<![$\w{])\w+/g) ?? [])]);
+  const wordsWithoutDollar = builtinCalls.flatMap((call) => call.match(/(?<![$\w{])\w+/g) ?? []);
+  return new Set([...assignmentTargets, ...wordsWithoutDollar]);
 }

@@ -12,31 +12,31 @@ import { listCertificateDnsNames } from './x509.ts';
 
 /**
  * Admits a node to the MicroOVN cluster if it presents the secret of a join token, and returns what the node needs to
- * start its services.
- * The token is consumed and the member added in one transaction. So a token works only once, and at most three members
- * get `central`, even if several nodes join at the same time.
- * @param member this node, which is already a member
+ * start its services. The token is consumed and the member added in one transaction. So a token works only once, and at
+ * most three members get the service `central` by default, even if several nodes join at the same time.
+ * @param localMember this node, which is already a member
  * @param certificate the certificate that the joining node presented, which identifies that node from then on
  * @throws DaemonApiError with MicroOVN's message, e.g. `CoreTokenRecord not found`, `Token expired`
  */
 export async function acceptJoin(
-  member: LocalMember,
+  localMember: LocalMember,
   request: JoinRequest,
   certificate: X509Certificate,
 ): Promise<JoinResponse> {
   const hash = secretHash(request.secret);
-  const problem = findMemberNameProblem(request.name);
-  if (problem !== null)
-    throw new DaemonApiError(400, `Cluster member name "${request.name}" is not a valid FQDN: ${problem}`);
+  const nameProblem = findMemberNameProblem(request.name);
+  if (nameProblem !== null)
+    throw new DaemonApiError(400, `Cluster member name "${request.name}" is not a valid FQDN: ${nameProblem}`);
   let services: readonly MicroOvnService[] = [];
   try {
     // The callback checks the database's current contents, and returns the operations of the transaction.
-    await member.database.change((contents) => {
+    await localMember.database.change((contents) => {
       const token = contents.tokens.find((other) => other.secretHash === hash);
       if (token === undefined) throw new DaemonApiError(404, 'CoreTokenRecord not found');
       const canExpire = token.expires !== 0;
       if (canExpire && token.expires < Date.now()) throw new DaemonApiError(403, 'Token expired');
-      if (request.name !== token.name || !listCertificateDnsNames(certificate).includes(token.name))
+      const matchesTokenName = request.name === token.name && listCertificateDnsNames(certificate).includes(token.name);
+      if (!matchesTokenName)
         throw new DaemonApiError(403, 'Joining server certificate SAN does not contain join token name');
       if (contents.members.some((other) => other.name === request.name))
         throw new DaemonApiError(409, 'This "core_cluster_members" entry already exists');
@@ -44,7 +44,7 @@ export async function acceptJoin(
         throw new DaemonApiError(409, `Remote with address "${request.address}" exists`);
       services = request.services ?? chooseDefaultServices(contents);
       const { name, address, encapIp } = request;
-      // The services are only `planned` until the joining node has started them.
+      // The services count as planned until the joining node has started them.
       const row = { name, address, encapIp, certificate: certificate.toString(), planned: services };
       return [...consumeJoinToken(token.name, hash), insertMember(row, contents)];
     });
@@ -54,13 +54,13 @@ export async function acceptJoin(
     throw error;
   }
   // Wait until this node sees the new row, so that the response lists the new member too.
-  const contents = await member.database.waitFor(
+  const contents = await localMember.database.waitFor(
     (current) => (current.members.some(({ name }) => name === request.name) ? current : null),
-    10_000,
-    'context deadline exceeded',
+    /* timeoutMs */ 10_000,
+    /* timeoutMessage */ 'context deadline exceeded',
   );
   return {
-    cluster: member.identity.cluster,
+    cluster: localMember.identity.cluster,
     authority: getClusterAuthority(contents),
     members: contents.members,
     services,
