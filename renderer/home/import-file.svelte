@@ -16,18 +16,18 @@
    */
   interface Props {
     /** Opens the deploy dialog, filled in from the file. */
-    onOptions: (recipe: RecipeCard, asked: Partial<LabRequest>, lead: string) => void;
+    onOpenDeployDialog: (recipe: RecipeCard, request: Partial<LabRequest>, lead: string) => void;
     /** Called with a file that cannot be deployed as it is, and with null when another file is chosen. */
     onRefused: (file: { readonly name: string; readonly checked: CheckedFile } | null) => void;
     /** Runs `work`, and shows its error under that title. */
-    attempt: (title: string, work: () => Promise<void>) => Promise<void>;
+    runReportingErrors: (title: string, work: () => Promise<void>) => Promise<void>;
   }
-  let { onOptions, onRefused, attempt }: Props = $props();
+  let { onOpenDeployDialog, onRefused, runReportingErrors }: Props = $props();
   const shell = getShell();
-  let picker = $state<HTMLInputElement | null>(null);
+  let fileInput = $state<HTMLInputElement | null>(null);
 
   /** Has the backend identify and validate the file, and opens the dialog for its kind. Experiments are refused. */
-  async function importFile(file: File): Promise<void> {
+  async function checkAndOpenFile(file: File): Promise<void> {
     if (isRecipeFile(file)) return openRecipeFile(shell, file);
     if (file.size > maxUserFileBytes) throw new Error(words.home.fileTooLarge(maxUserFileBytes / 1024));
     const content = toBase64(new Uint8Array(await file.arrayBuffer()));
@@ -39,13 +39,14 @@
     });
     // Opening a walkthrough also shows its validation errors.
     if (checked.kind === 'walkthrough') return openWalkthrough(shell, { file, handle: null });
-    if (checked.kind === 'experiment' && checked.problems.length === 0) throw new Error(words.home.isExperiment);
-    // `checked.lab` is the deploy request in the file. Stop if the user declines to add its recipe.
-    if (checked.lab !== null && checked.problems.length === 0 && !(await ensureRecipeListed(checked.lab))) return;
-    const recipe = checked.lab === null ? undefined : shell.stores.recipe(checked.lab.recipe);
-    if (checked.lab === null || recipe === undefined || checked.problems.length > 0)
-      onRefused({ name: file.name, checked });
-    else onOptions(recipe, checked.lab, [words.options.fromFile(file.name), ...checked.notes].join(' '));
+    const { lab: deployRequest, problems } = checked;
+    const isValid = problems.length === 0;
+    if (checked.kind === 'experiment' && isValid) throw new Error(words.home.isExperiment);
+    // Stop if the user declines to add the request's recipe.
+    if (deployRequest !== null && isValid && !(await ensureRecipeListed(deployRequest))) return;
+    const recipe = deployRequest === null ? undefined : shell.stores.recipe(deployRequest.recipe);
+    if (deployRequest === null || recipe === undefined || !isValid) onRefused({ name: file.name, checked });
+    else onOpenDeployDialog(recipe, deployRequest, [words.options.fromFile(file.name), ...checked.notes].join(' '));
   }
 
   /**
@@ -66,18 +67,18 @@
     if (file === undefined) return;
     await take(file);
     // Reset the input, so that choosing the same file again fires another change event.
-    if (picker !== null) picker.value = '';
+    if (fileInput !== null) fileInput.value = '';
   }
 
-  /** Imports a file. */
+  /** Imports a file, and reports any error. */
   export function take(file: File): Promise<void> {
     onRefused(null);
-    return attempt(words.home.cannotImport(file.name), () => importFile(file));
+    return runReportingErrors(words.home.cannotImport(file.name), () => checkAndOpenFile(file));
   }
 
   /** Opens the file dialog. */
   export function pick(): void {
-    picker?.click();
+    fileInput?.click();
   }
 </script>
 
@@ -85,7 +86,7 @@
   {words.home.importFile}
 </Button>
 <input
-  bind:this={picker}
+  bind:this={fileInput}
   type="file"
   hidden
   accept=".yaml,.yml,.json,.txt,.md"

@@ -20,30 +20,31 @@
   interface Props {
     cards: readonly WalkthroughCard[];
     /** The walkthrough to offer next. Missing if none is left. */
-    next: WalkthroughCard | undefined;
+    nextWalkthrough: WalkthroughCard | undefined;
     /** Runs `work`, and shows its error under that title. */
-    attempt: (title: string, work: () => Promise<void>) => Promise<void>;
+    runReportingErrors: (title: string, work: () => Promise<void>) => Promise<void>;
   }
-  let { cards, next, attempt }: Props = $props();
+  let { cards, nextWalkthrough, runReportingErrors }: Props = $props();
   const shell = getShell();
   const text = words.walkthrough;
 
   /** How many progress bars, one per walkthrough, fit on a tile. */
   const maxBars = 6;
-  /** The title of the part that the dialog lists, `''` for all parts, or null while the dialog is closed. */
+  const allParts = '';
+  /** The title of the part that the dialog lists, or `allParts`. Null while the dialog is closed. */
   let openedPart = $state<string | null>(null);
   const parts = $derived(groupIntoCourseParts(cards));
   /**
    * The parts that get a tile. The first built-in walkthrough is a part by itself and gets no tile, since it is offered
    * anyway until it is finished.
    */
-  const tiles = $derived(
+  const tiledParts = $derived(
     parts.filter((part, index) => {
       const isIntroduction = index === 0 && part.cards.length <= 1 && part.cards[0]?.shipped;
       return !isIntroduction;
     }),
   );
-  const listedParts = $derived(parts.filter(({ title }) => openedPart === '' || title === openedPart));
+  const listedParts = $derived(parts.filter(({ title }) => openedPart === allParts || title === openedPart));
 </script>
 
 <HomeSection
@@ -56,31 +57,36 @@
     <Button small kind="quiet" icon={Puzzle} onclick={() => (shell.asksForChallenge = true)}>
       {words.challenge.open}
     </Button>
-    <Button small kind="quiet" icon={List} onclick={() => (openedPart = '')}>{text.all}</Button>
+    <Button small kind="quiet" icon={List} onclick={() => (openedPart = allParts)}>{text.all}</Button>
     <Button
       small
       kind="quiet"
       icon={FileText}
-      onclick={() => void attempt(text.cannotOpen, () => chooseWalkthrough(shell))}
+      onclick={() => void runReportingErrors(text.cannotOpen, () => chooseWalkthrough(shell))}
     >
       {text.openFile}
     </Button>
   {/snippet}
   <div class="learn">
-    {#if next !== undefined}<Cards cards={[next]} variant="next" runReportingErrors={attempt} />{/if}
-    {#if tiles.length > 0}
-      <ul class="parts" class:alone={next === undefined}>
-        {#each tiles as { title, topic, goal, cards: partCards } (title)}
-          {@const done = text.partDone(partCards.filter(isWalkthroughFinished).length, partCards.length)}
+    {#if nextWalkthrough !== undefined}<Cards cards={[nextWalkthrough]} variant="next" {runReportingErrors} />{/if}
+    {#if tiledParts.length > 0}
+      <ul class="parts" class:alone={nextWalkthrough === undefined}>
+        {#each tiledParts as { title, topic, goal, cards: partCards } (title)}
+          {@const progressText = text.partDone(partCards.filter(isWalkthroughFinished).length, partCards.length)}
           <li>
-            <button type="button" aria-haspopup="dialog" title="{title}. {done}" onclick={() => (openedPart = title)}>
+            <button
+              type="button"
+              aria-haspopup="dialog"
+              title="{title}. {progressText}"
+              onclick={() => (openedPart = title)}
+            >
               <b class="cut">{topic}</b>
               <span class="bars" aria-hidden="true">
                 {#each partCards.slice(0, maxBars) as card (card.name)}<i class:done={isWalkthroughFinished(card)}
                   ></i>{/each}
               </span>
-              <span class="goal dim t12 cut" title={goal || done}>{goal || done}</span>
-              {#if goal !== ''}<span class="unseen">{done}</span>{/if}
+              <span class="goal dim t12 cut" title={goal || progressText}>{goal || progressText}</span>
+              {#if goal !== ''}<span class="unseen">{progressText}</span>{/if}
             </button>
           </li>
         {/each}
@@ -90,10 +96,16 @@
 </HomeSection>
 
 {#if openedPart !== null}
-  <Dialog open title={openedPart || text.allTitle} lead={text.lead} width={680} onClose={() => (openedPart = null)}>
+  <Dialog
+    open
+    title={openedPart === allParts ? text.allTitle : openedPart}
+    lead={text.lead}
+    width={680}
+    onClose={() => (openedPart = null)}
+  >
     {#each listedParts as part (part.title)}
-      {#if openedPart === ''}<h3>{part.title}</h3>{/if}
-      <Cards cards={part.cards} variant="row" course={cards} runReportingErrors={attempt} />
+      {#if openedPart === allParts}<h3>{part.title}</h3>{/if}
+      <Cards cards={part.cards} variant="row" course={cards} {runReportingErrors} />
     {/each}
     {#snippet actions()}<Button onclick={() => (openedPart = null)}>{words.common.close}</Button>{/snippet}
   </Dialog>

@@ -9,13 +9,15 @@ import { labWords } from './words.ts';
  */
 const recordingStartToleranceMs = 2000;
 
+/** Whether the recorded view is valid at this time. */
+const hasViewFor = ({ view, from, until }: PastView, time: number): boolean =>
+  view !== null && (from ?? -Infinity) <= time && time < until;
+
 interface PastViewResponse {
-  /** The time that is displayed to the user. */
   readonly at: number;
   /** The time for which the view was requested. */
   readonly requestedTime: number;
   readonly recorded: PastView;
-  /** Whether the request to the backend failed. */
   readonly failed: boolean;
 }
 
@@ -70,25 +72,19 @@ export class PastViewState {
 
   /**
    * Selects a time, and fetches its view unless the current view covers that time.
-   * @param isEventTime whether `at` is the time of an event. The lab is then shown as it was just after the event.
+   * @param isEventTime whether an event happened at that time. The lab is then shown as it was just after the event.
    */
-  seek(at: number, isEventTime = false): void {
-    this.#cursor = at;
+  seek(shownTime: number, isEventTime = false): void {
+    this.#cursor = shownTime;
     // One change causes a burst of events, so the view is taken from after that burst.
-    const requestedAt = isEventTime ? at + eventBurstMs : at;
+    const requestedTime = isEventTime ? shownTime + eventBurstMs : shownTime;
     const previous = this.#response;
-    // A recorded view is valid from `from` to `until`, so a time in that range needs no new request.
-    if (
-      previous !== null &&
-      previous.recorded.view !== null &&
-      (previous.recorded.from ?? -Infinity) <= requestedAt &&
-      requestedAt < previous.recorded.until
-    ) {
+    if (previous !== null && hasViewFor(previous.recorded, requestedTime)) {
       this.#pendingRequest = null;
-      this.#response = { ...previous, at, requestedTime: requestedAt };
+      this.#response = { ...previous, at: shownTime, requestedTime };
       return;
     }
-    this.#pendingRequest = { at, requestedTime: requestedAt };
+    this.#pendingRequest = { at: shownTime, requestedTime };
     if (!this.#isFetching) void this.#fetchPending();
   }
 
@@ -106,10 +102,10 @@ export class PastViewState {
       this.#pendingRequest = null;
       const { at, requestedTime } = request;
       const response = await this.#fetchView(requestedTime).then(
-        (recording): PastViewResponse => ({
+        (recorded): PastViewResponse => ({
           at,
-          requestedTime: Math.max(requestedTime, recording.from ?? requestedTime),
-          recorded: recording,
+          requestedTime: Math.max(requestedTime, recorded.from ?? requestedTime),
+          recorded,
           failed: false,
         }),
         (): PastViewResponse => ({ at, requestedTime, recorded: { view: null, from: null, until: 0 }, failed: true }),
@@ -122,8 +118,8 @@ export class PastViewState {
 
   /** Fetches the view at a time. For a time just before a recording starts, returns that recording's first view. */
   async #fetchView(at: number): Promise<PastView> {
-    const recording = await this.client.call('lab.past', { lab: this.lab, at });
-    if (recording.view !== null || recording.until - at > recordingStartToleranceMs) return recording;
-    return this.client.call('lab.past', { lab: this.lab, at: recording.until });
+    const recorded = await this.client.call('lab.past', { lab: this.lab, at });
+    if (recorded.view !== null || recorded.until - at > recordingStartToleranceMs) return recorded;
+    return this.client.call('lab.past', { lab: this.lab, at: recorded.until });
   }
 }

@@ -17,20 +17,20 @@ export class WalkthroughTasks {
    * review dialog first.
    * @param lab an existing lab to use. By default, the walkthrough's own lab is used, and deployed if it does not exist
    */
-  async start(card: WalkthroughCard, lab?: string): Promise<void> {
-    if (card.shipped) return this.startConfirmed(card.name, lab);
-    this.shell.walkthroughDialogs.open({ kind: 'file', name: card.name, ...(lab === undefined ? {} : { lab }) });
+  async start(walkthrough: WalkthroughCard, lab?: string): Promise<void> {
+    if (walkthrough.shipped) return this.startConfirmed(walkthrough.name, lab);
+    this.shell.walkthroughDialogs.open({ kind: 'file', name: walkthrough.name, ...(lab === undefined ? {} : { lab }) });
   }
 
   /**
    * Starts a walkthrough without the review dialog, because it ships with Quorate or the user has seen its commands.
-   * @param hostRights whether the user has allowed its labs to have privileges over the host machine
+   * @param allowsHostPrivileges whether the user has allowed its labs to have privileges over the host machine
    */
-  async startConfirmed(name: string, lab?: string, hostRights = false): Promise<void> {
+  async startConfirmed(name: string, lab?: string, allowsHostPrivileges = false): Promise<void> {
     const input = {
       name,
       confirmed: true,
-      ...(hostRights ? { hostRights } : {}),
+      ...(allowsHostPrivileges ? { hostRights: allowsHostPrivileges } : {}),
       ...(lab === undefined ? {} : { lab }),
     };
     const started = await this.shell.callApproved('walkthrough.start', input);
@@ -39,14 +39,16 @@ export class WalkthroughTasks {
   }
 
   /** Returns the command palette's entries that start a walkthrough or open a walkthrough file. */
-  actions(cards: readonly WalkthroughCard[]): readonly PaletteAction[] {
+  actions(walkthroughs: readonly WalkthroughCard[]): readonly PaletteAction[] {
     return [
-      ...cards.map((card) => ({
-        id: `walkthrough:${card.name}`,
+      ...walkthroughs.map((walkthrough) => ({
+        id: `walkthrough:${walkthrough.name}`,
         group: text.group,
-        title: isWalkthroughInProgress(card) ? text.resumeName(card.title) : text.startName(card.title),
+        title: isWalkthroughInProgress(walkthrough)
+          ? text.resumeName(walkthrough.title)
+          : text.startName(walkthrough.title),
         ...(this.shell.canDeploy ? {} : { unavailableReason: words.engine.none }),
-        run: () => void this.shell.attempt(this.start(card)),
+        run: () => void this.shell.attempt(this.start(walkthrough)),
       })),
       {
         id: 'walkthrough-file',
@@ -59,26 +61,26 @@ export class WalkthroughTasks {
 
   /** Returns the command palette's entries for the walkthroughs that can be done in an open lab. */
   labActions(lab: LabView): readonly PaletteAction[] {
-    return this.#listSuitable(lab).map((card) => ({
-      id: `walkthrough-in-lab:${card.name}`,
+    return this.#listSuitableWalkthroughs(lab).map((walkthrough) => ({
+      id: `walkthrough-in-lab:${walkthrough.name}`,
       group: text.group,
-      title: text.startIn(lab.name, card.title),
-      run: () => void this.shell.attempt(this.start(card, lab.name)),
+      title: text.startIn(lab.name, walkthrough.title),
+      run: () => void this.shell.attempt(this.start(walkthrough, lab.name)),
     }));
   }
 
   /** Returns the submenu of the walkthroughs that can be done in a lab, or nothing if there are none. */
   menu(lab: LabView): readonly SubMenu[] {
-    const cards = this.#listSuitable(lab);
-    const items = cards.map((card) => ({
-      id: card.name,
-      title: card.title,
-      run: () => void this.shell.attempt(this.start(card, lab.name)),
+    const walkthroughs = this.#listSuitableWalkthroughs(lab);
+    const items = walkthroughs.map((walkthrough) => ({
+      id: walkthrough.name,
+      title: walkthrough.title,
+      run: () => void this.shell.attempt(this.start(walkthrough, lab.name)),
     }));
-    return cards.length === 0 ? [] : [{ id: 'walkthroughs', title: text.forLab, items }];
+    return walkthroughs.length === 0 ? [] : [{ id: 'walkthroughs', title: text.forLab, items }];
   }
 
-  #listSuitable({ request }: LabView): readonly WalkthroughCard[] {
+  #listSuitableWalkthroughs({ request }: LabView): readonly WalkthroughCard[] {
     return this.shell.stores.walkthroughs.filter(({ needs }) => explainUnsuitableLab(needs, request) === null);
   }
 }

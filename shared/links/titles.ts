@@ -10,15 +10,16 @@ export function formatLinkChangeTitle(links: readonly LinkInput[]): string {
   const verb = links.every(isFaultFree) ? 'Repair' : 'Set';
   const pairs = new Set(links.map(({ from, to }) => JSON.stringify([from, to].toSorted())));
   const isOneWay = new Set(links.map(({ from }) => from)).size === 1;
-  const [{ from = '', to = '' } = {}] = links;
+  const { from, to } = links[0] ?? { from: '', to: '' };
   const singleLink = isOneWay ? `the link from ${from} to ${to}` : `the link between ${from} and ${to}`;
-  // The details are only shown if they are the same for all links.
-  const [details = '', ...others] = new Set(links.map(describeDetails));
-  return `${verb} ${pairs.size === 1 ? singleLink : `${pairs.size} links`}${others.length === 0 ? details : ''}`;
+  const subject = pairs.size === 1 ? singleLink : `${pairs.size} links`;
+  const distinctDetails = [...new Set(links.map(describeDetails))];
+  const commonDetails = distinctDetails.length === 1 ? distinctDetails[0] : '';
+  return `${verb} ${subject}${commonDetails}`;
 }
 
 function describeDetails(link: LinkInput): string {
   const { network, port } = link;
-  const where = `${network === undefined ? '' : ` in ${network}`}${port === undefined ? '' : `, port ${port}`}`;
-  return isFaultFree(link) ? where : `${where}: ${describeLinkEffect(link)}`;
+  const scope = `${network === undefined ? '' : ` in ${network}`}${port === undefined ? '' : `, port ${port}`}`;
+  return isFaultFree(link) ? scope : `${scope}: ${describeLinkEffect(link)}`;
 }

@@ -10,13 +10,13 @@ export interface DataCount {
 /** A file with the contents of a lab's database. */
 export interface DataFile {
   readonly lab: string;
-  /** Its path, as it was given. */
+  /** The file's path, as it was given. */
   readonly file: string;
   /** Title of the database, e.g. `OVN Northbound`. */
   readonly database: string;
   /** The kind of file, e.g. `clustered database, schema 7.0.0`. */
   readonly format: string;
-  /** Its main kinds of objects. */
+  /** The counts of the main kinds of objects in the file. */
   readonly has: readonly DataCount[];
   /** What was not loaded, or not saved. */
   readonly leftOut: readonly {
@@ -31,7 +31,7 @@ export interface DataFile {
 
 /** A file that was loaded into a lab. */
 export interface LoadedData extends DataFile {
-  /** What the lab had before. */
+  /** The counts of the objects that the lab had before. */
   readonly replaces: readonly DataCount[];
   /** The errors that the product has reported while it read the files. */
   readonly errors: readonly {

@@ -10,7 +10,7 @@ import { listMainDatabases } from './roles.ts';
 import { formatNodeList } from '../text/link-summary.ts';
 import { plural } from '../text/sentences.ts';
 
-/** Whether a client can read, or write. Both texts are without a full stop, and `why` can be empty. */
+/** Whether a client can read, or write. Both texts are without a full stop, and `reason` can be empty. */
 export interface ClientAbility {
   readonly mark: 'ok' | 'warn' | 'danger' | 'todo';
   readonly text: string;
@@ -21,7 +21,7 @@ export interface ClientAbility {
 
 /** What a client on one side of a partition can expect of one database. */
 export interface SideForecast {
-  /** What the side has, e.g. `has the primary`, `has no quorum of OVN NB`. Empty while that is not known. */
+  /** E.g. `has the primary`, `has no quorum of OVN NB`. Empty while that is not known. */
   readonly has: string;
   readonly writes: ClientAbility;
   readonly reads: ClientAbility;
@@ -34,8 +34,8 @@ export interface SideForecast {
 export const findForecastDatabase = ({ databases }: LabView, preferredId?: string): DatabaseView | undefined =>
   databases.find(({ id }) => id === preferredId) ?? listMainDatabases(databases)[0];
 
-const cannotWrite = (why: string): ClientAbility => ({ mark: 'danger', text: 'Cannot write', why });
-const cannotRead = (why: string): ClientAbility => ({ mark: 'danger', text: 'Cannot read', why });
+const cannotWrite = (reason: string): ClientAbility => ({ mark: 'danger', text: 'Cannot write', why: reason });
+const cannotRead = (reason: string): ClientAbility => ({ mark: 'danger', text: 'Cannot read', why: reason });
 const canRead: ClientAbility = { mark: 'ok', text: 'Can read', why: '' };
 
 /**
@@ -48,27 +48,27 @@ const canRead: ClientAbility = { mark: 'ok', text: 'Can read', why: '' };
 export function forecastPartitionSide(view: LabView, database: DatabaseView, side: readonly string[]): SideForecast {
   const { state, asking, leaders } = getTally(database);
   if (state === 'unknown' || asking) {
-    const why = `The state of ${database.short} is not known`;
+    const reason = `The state of ${database.short} is not known`;
     return {
       has: '',
-      writes: { mark: 'todo', text: 'Writes: not known', why },
+      writes: { mark: 'todo', text: 'Writes: not known', why: reason },
       reads: { mark: 'todo', text: 'Reads: not known', why: '' },
     };
   }
-  const has = `${describeSideRole(database, side)}${view.databases.length > 1 ? ` of ${database.short}` : ''}`;
+  const roleText = `${describeSideRole(database, side)}${view.databases.length > 1 ? ` of ${database.short}` : ''}`;
   const isReachable = createReachPredicate(view, side);
-  const servers = database.replicas.filter(
+  const reachableServers = database.replicas.filter(
     ({ node, kind, answers }) => answers && kind !== 'none' && isReachable(node),
   );
-  if (servers.length === 0)
-    return { has, writes: cannotWrite(`It reaches no server of ${database.short}`), reads: cannotRead('') };
+  if (reachableServers.length === 0)
+    return { has: roleText, writes: cannotWrite(`It reaches no server of ${database.short}`), reads: cannotRead('') };
   const writes = hasVotes(database)
     ? forecastQuorumWrites(view, database, isReachable)
     : forecastPrimaryWrites(view, database, isReachable);
   const reachesPrimary = !hasVotes(database) && leaders.some(isReachable);
-  if (writes.mark === 'ok' || reachesPrimary) return { has, writes, reads: canRead };
-  const why = `Its servers ${hasVotes(database) ? 'can refuse reads, or return' : 'may only have'} old data`;
-  return { has, writes, reads: { mark: 'todo', text: 'Reads: not known', why } };
+  if (writes.mark === 'ok' || reachesPrimary) return { has: roleText, writes, reads: canRead };
+  const reason = `Its servers ${hasVotes(database) ? 'can refuse reads, or return' : 'may only have'} old data`;
+  return { has: roleText, writes, reads: { mark: 'todo', text: 'Reads: not known', why: reason } };
 }
 
 /**
@@ -77,9 +77,11 @@ export function forecastPartitionSide(view: LabView, database: DatabaseView, sid
  */
 function createReachPredicate(view: LabView, side: readonly string[]): (node: string) => boolean {
   const links = new KnownLinks(view);
-  const entry = view.nodes.find((node) => node.entry === true)?.name;
+  const entryNode = view.nodes.find((node) => node.entry === true)?.name;
   const isDirectlyReachable = (node: string) => side.some((clientNode) => !links.isCut(clientNode, node));
-  return entry === undefined ? isDirectlyReachable : (node) => isDirectlyReachable(entry) && !links.isCut(entry, node);
+  return entryNode === undefined
+    ? isDirectlyReachable
+    : (node) => isDirectlyReachable(entryNode) && !links.isCut(entryNode, node);
 }
 
 /** Says whether a side has the primary or the quorum. */
@@ -90,9 +92,9 @@ function describeSideRole(database: DatabaseView, side: readonly string[]): stri
     const { theActive, missing } = getRolePhrases(database);
     return hasLeader ? `has ${state === 'split' ? `its own ${missing}` : theActive}` : `has no ${missing}`;
   }
-  const votes = voting.filter((node) => side.includes(node)).length;
-  if (state === 'lost' || votes === 0) return 'has no quorum';
-  if (votes >= needed) return 'has the quorum';
+  const votesOnSide = voting.filter((node) => side.includes(node)).length;
+  if (state === 'lost' || votesOnSide === 0) return 'has no quorum';
+  if (votesOnSide >= needed) return 'has the quorum';
   return hasLeader ? `has the ${database.traits.words.leader}` : 'is part of the quorum';
 }
 
@@ -131,35 +133,34 @@ function forecastPrimaryWrites(
   const obstacle = state === 'split' ? undefined : findSharedObstacle(view, database);
   if (obstacle !== undefined) return cannotWrite(obstacle);
   const cutOffNodes = primary.cutFrom ?? [];
-  const why =
+  const reason =
     cutOffNodes.length === 0
       ? ''
       : `${formatNodeList(cutOffNodes)} ${plural(cutOffNodes.length, 'does', 'do')} not get them`;
   const isAtRisk = state === 'split' || (cutOffNodes.length > 0 && !isInManagerQuorum(view, database, primary.node));
   return isAtRisk
-    ? { mark: 'warn', text: 'Can write, but the writes are at risk', why }
+    ? { mark: 'warn', text: 'Can write, but the writes are at risk', why: reason }
     : { mark: 'ok', text: 'Can write', why: '' };
 }
 
 /**
  * Whether a node is within the quorum of the failover manager (such as Patroni), which then promotes no replica on the
- * other side of the cut. `promotedBy` names the manager. `promotionNeeds` lists the ids of the voting databases that
- * the manager depends on; if it is missing, all of them count. A quorum gives no such protection if the manager also
- * promotes without one (`withoutQuorum` is `continues`).
+ * other side of the cut. A quorum gives no such protection if the manager also promotes without one.
  */
 function isInManagerQuorum(
   { databases }: LabView,
-  { promotedBy, promotionNeeds, id }: DatabaseView,
+  { promotedBy: failoverManager, promotionNeeds: neededDatabaseIds, id }: DatabaseView,
   node: string,
 ): boolean {
-  const managerDatabases = databases.filter(
-    (one) => one.id !== id && hasVotes(one) && promotionNeeds?.includes(one.id) !== false,
-  );
-  const isInQuorum = (manager: DatabaseView) => {
-    const { state, voting } = getTally(manager);
-    return manager.withoutQuorum !== 'continues' && state !== 'lost' && voting.includes(node);
+  const isNeededByManager = (other: DatabaseView) =>
+    neededDatabaseIds === undefined || neededDatabaseIds.includes(other.id);
+  const managerDatabases = databases.filter((other) => other.id !== id && hasVotes(other) && isNeededByManager(other));
+  const isInQuorum = (managerDatabase: DatabaseView) => {
+    const { state, voting } = getTally(managerDatabase);
+    const promotesWithoutQuorum = managerDatabase.withoutQuorum === 'continues';
+    return !promotesWithoutQuorum && state !== 'lost' && voting.includes(node);
   };
-  return promotedBy !== undefined && managerDatabases.length > 0 && managerDatabases.every(isInQuorum);
+  return failoverManager !== undefined && managerDatabases.length > 0 && managerDatabases.every(isInQuorum);
 }
 
 /**
@@ -168,8 +169,7 @@ function isInManagerQuorum(
  */
 function findSharedObstacle(view: LabView, database: DatabaseView): string | undefined {
   const reachMessages = database.replicas.map((replica) => describeClientReach(database, replica));
-  // The empty list means that no further nodes are assumed to fail.
-  const currentObstacles = listObstacles(listWriteRequirements(view), []);
+  const currentObstacles = listObstacles(listWriteRequirements(view), /* lostNodes */ []);
   return currentObstacles.find((obstacle) => {
     const concernsDatabase = obstacle.database === undefined || obstacle.database === database.id;
     const isCertain = obstacle.maybe !== true;

@@ -12,9 +12,8 @@ import { listDataSource } from './data-sources.ts';
 import { followRun } from './follow-run.ts';
 
 /**
- * Runs `quorate data load`: shows what the files contain and what they would replace, asks for confirmation, and loads
- * them into the lab. `withCheckedFiles` transfers and checks the files, and passes a preview and the transfer's ID to
- * its callback.
+ * Runs `quorate data load`: transfers and checks the files, shows what they contain and what they would replace, asks
+ * for confirmation, and loads them into the lab.
  */
 export async function loadData(
   cli: CliContext,
@@ -24,7 +23,7 @@ export async function loadData(
 ): Promise<void> {
   const { add = false, ignoreErrors = false } = options;
   const sources = await Promise.all(files.map((file) => listDataSource(file, cli.signal)));
-  const name = formatInputNames(sources.map((source) => source.name));
+  const inputNames = formatInputNames(sources.map((source) => source.name));
   await requireEngine(cli);
   const progress = new ProgressLine(cli.stderr);
   const result = await withCheckedFiles(
@@ -32,12 +31,12 @@ export async function loadData(
     { lab, add, sources },
     async (preview, transferId) => {
       progress.clear();
-      // If the preview has errors that lose data, `data.load` refuses the files and lists those errors itself, unless
-      // `--ignore-errors` is given. So those errors are not shown here, and the user is not prompted.
-      const errors = preview.errors.filter(({ losesData }) => ignoreErrors || !losesData);
-      for (const line of formatDataPreview(lab, name, { ...preview, errors }, add)) printNote(cli, line);
+      // `data.load` refuses files with errors that lose data, and lists those errors itself.
+      const willBeRefused = !ignoreErrors && preview.errors.some(({ losesData }) => losesData);
+      const errorsToShow = willBeRefused ? preview.errors.filter(({ losesData }) => !losesData) : preview.errors;
+      for (const line of formatDataPreview(lab, inputNames, { ...preview, errors: errorsToShow }, add))
+        printNote(cli, line);
       const question = add ? `Add this data to ${lab}?` : `Replace this data of ${lab}?`;
-      const willBeRefused = errors.length !== preview.errors.length;
       if (!willBeRefused) await requireConsent(cli, options, question, 'Nothing was changed.');
       const { runId } = await cli.client.call('data.load', { id: transferId, ignoreErrors });
       const { loaded } = await followRun(cli, runId, {
@@ -50,8 +49,9 @@ export async function loadData(
       return loaded;
     },
   ).finally(() => progress.clear());
+  const { has: counts } = result;
   printResult(cli, 'data-load', { lab, file: files[0] ?? '', files, ...result }, () => [
-    `${lab}: ${add ? 'added' : 'loaded'} ${formatDataCounts(result.has)}`,
+    `${lab}: ${add ? 'added' : 'loaded'} ${formatDataCounts(counts)}`,
   ]);
   printNote(cli, 'The earlier data is kept until the next load. To bring it back:');
   printNote(cli, `  ${formatShellLine(['quorate', 'data', 'load', lab, result.earlierData])}`);
@@ -70,17 +70,18 @@ export async function saveData(
   if (existsSync(file)) await requireConsent(cli, options, `Replace ${file}?`, 'Nothing was saved.');
   await requireEngine(cli);
   const progress = new ProgressLine(cli.stderr);
-  const saved = await saveLabData(createTransferContext(cli, progress), lab, async (parts) => {
+  const saved = await saveLabData(createTransferContext(cli, progress), lab, async (base64Chunks) => {
     try {
       // Only the user may read the file, because it can contain password hashes and the addresses of a real site.
-      await replaceFile(file, decodeBase64(parts), 0o600);
+      await replaceFile(file, decodeBase64(base64Chunks), 0o600);
     } catch (cause) {
       if (cause instanceof LabError) throw cause;
       throw new LabError('input/invalid', `Cannot write ${file}: ${describeFsError(cause)}.`, { field: 'file', cause });
     }
   }).finally(() => progress.clear());
+  const { has: counts } = saved;
   printResult(cli, 'data-save', { lab, file, ...saved }, () => [
-    `${lab}: saved ${formatDataCounts(saved.has)} as ${file}`,
+    `${lab}: saved ${formatDataCounts(counts)} as ${file}`,
   ]);
   for (const line of formatDataFindings({ ...saved, errors: [] })) printNote(cli, line);
 }
@@ -95,6 +96,6 @@ const createTransferContext = (cli: CliContext, progress: ProgressLine): Transfe
   },
 });
 
-async function* decodeBase64(parts: AsyncIterable<string>): AsyncGenerator<Uint8Array> {
-  for await (const base64 of parts) yield Buffer.from(base64, 'base64');
+async function* decodeBase64(base64Chunks: AsyncIterable<string>): AsyncGenerator<Uint8Array> {
+  for await (const base64 of base64Chunks) yield Buffer.from(base64, 'base64');
 }

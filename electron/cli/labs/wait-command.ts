@@ -5,12 +5,12 @@ import { LabShell } from '../../features/walkthroughs/session/lab-shell.ts';
 import { printNote, type CliContext } from '../cli.ts';
 import type { CommandGoal, WaitControl } from './wait-goal.ts';
 
-/** The pause between two attempts of the command, and the timeout of each attempt. */
-const timingsMs = { pause: 1000, run: 15_000 } as const;
+const retryDelayMs = 1000;
+const attemptTimeoutMs = 15_000;
 
 /**
- * Implements `quorate wait` for a command condition: runs the command on a node repeatedly until it succeeds. A node
- * that is not running is retried, since it may still be started.
+ * Implements `quorate wait` for a command condition: runs the command on a node repeatedly until it succeeds. It also
+ * retries while the node is not running, since somebody may start it.
  * @returns true once the command has succeeded, or false if only one attempt was requested and it failed
  * @throws LabError 'input/unknown' if the lab or the node is gone, 'engine/*', or the reason of the signal
  */
@@ -20,25 +20,24 @@ export async function retryCommandUntilSuccess(
   { node, command }: CommandGoal,
   control: WaitControl,
 ): Promise<boolean> {
-  const { signal, once, onUnmet } = control;
+  const { signal, once: isSingleAttempt, onUnmet } = control;
   // If the node is named by a role such as `leader`, each attempt reports which node has the role. Print only changes.
   let lastRoleSentence = '';
-  const onRole = (sentence: string) => {
+  const onRoleResolved = (sentence: string) => {
     if (sentence === lastRoleSentence) return;
     lastRoleSentence = sentence;
     printNote(cli, sentence);
   };
-  const shell = new LabShell(lab, { ...cli, onRole });
+  const shell = new LabShell(lab, { ...cli, onRole: onRoleResolved });
   onUnmet('The command has not finished.');
   for (;;) {
     try {
-      // `fill` replaces the placeholders in the command.
-      const result = await shell.exec(node, shell.fill({ text: command }), { timeout: timingsMs.run, signal });
+      const result = await shell.exec(node, shell.fill({ text: command }), { timeout: attemptTimeoutMs, signal });
       signal.throwIfAborted();
       if (result.exitCode === 0) return true;
       const lastLine = maskPasswords(`${result.stdout}\n${result.stderr}`.trim().split('\n').at(-1) ?? '');
       const outcome = result.timedOut
-        ? `did not end within ${timingsMs.run / 1000} s`
+        ? `did not end within ${attemptTimeoutMs / 1000} s`
         : `ended with ${result.exitCode}`;
       onUnmet(`The command ${outcome}${lastLine === '' ? '.' : `: ${lastLine}`}`);
     } catch (thrown) {
@@ -47,7 +46,7 @@ export async function retryCommandUntilSuccess(
       if (code !== 'node/not-running' && code !== 'input/invalid') throw thrown;
       onUnmet(message);
     }
-    if (once) return false;
-    await sleep(timingsMs.pause, undefined, { signal });
+    if (isSingleAttempt) return false;
+    await sleep(retryDelayMs, undefined, { signal });
   }
 }

@@ -15,9 +15,9 @@ export async function getLabDocuments(
   { labs, recipes }: { readonly labs: Pick<Labs, 'find'>; readonly recipes: Catalogue },
   lab: string,
 ): Promise<LabDocuments> {
-  const found = await labs.find(lab);
-  const request = readLabRequest(lab, found);
-  const recipe = getLabRecipe(recipes, request, found);
+  const resources = await labs.find(lab);
+  const request = readLabRequest(lab, resources);
+  const recipe = getLabRecipe(recipes, request, resources);
   if (recipe.listDocuments === undefined) {
     throw new LabError(
       'input/invalid',
@@ -28,11 +28,11 @@ export async function getLabDocuments(
       },
     );
   }
-  const roles = recipe.networks(request).map(({ role }) => role);
-  const subnets = deriveLabSubnets(found, roles);
+  const networkRoles = recipe.networks(request).map(({ role }) => role);
+  const subnets = deriveLabSubnets(resources, networkRoles);
   if (subnets === null)
     throw new LabError('engine/not-found', `The networks of ${lab} are missing.`, {
       fix: `Finish or destroy ${lab}.`,
     });
-  return { request, documents: recipe.listDocuments({ request, subnets, found }) };
+  return { request, documents: recipe.listDocuments({ request, subnets, found: resources }) };
 }

@@ -27,7 +27,7 @@ export const hasUpgradeBegun = ({ current }: ProductVersions, view: LabView | nu
   view?.nodes.flatMap(listVersions).some((version) => isRelease(version, current)) === true;
 
 /** Lists the members that still have to be upgraded. */
-function listOlderNodes(versions: ProductVersions, actionRequest: ActionRequest): readonly string[] {
+function listOutdatedNodes(versions: ProductVersions, actionRequest: ActionRequest): readonly string[] {
   if (versions.listOutdatedNodes !== undefined) return versions.listOutdatedNodes(actionRequest);
   const isCurrent = (node: NodeView) =>
     listVersions(node).length > 0 && listVersions(node).every((version) => isRelease(version, versions.current));
@@ -43,19 +43,19 @@ function listOlderNodes(versions: ProductVersions, actionRequest: ActionRequest)
  * @throws LabError 'input/invalid' if there is nothing to upgrade
  */
 export function planUpgradeOrder(versions: ProductVersions, actionRequest: ActionRequest): readonly NodeUpgrade[] {
-  refuseCurrent(versions, actionRequest.request);
+  refuseIfDeployedWithCurrent(versions, actionRequest.request);
   const countLedDatabases = (node: string) =>
     actionRequest.view?.databases.filter((one) => getTally(one).leaders.includes(node)).length ?? 0;
-  const olderNodes = listOlderNodes(versions, actionRequest).toSorted(
+  const outdatedNodes = listOutdatedNodes(versions, actionRequest).toSorted(
     (a, b) => countLedDatabases(a) - countLedDatabases(b),
   );
-  const order = versions.order?.(actionRequest, olderNodes) ?? olderNodes.map((node) => ({ node }));
+  const order = versions.order?.(actionRequest, outdatedNodes) ?? outdatedNodes.map((node) => ({ node }));
   if (order.length > 0) return order;
   throw new LabError('input/invalid', `All nodes already have ${versions.current}.`, { field: 'lab' });
 }
 
 /** @throws LabError 'input/invalid' if the lab was deployed with the current version, so that there is no upgrade */
-function refuseCurrent(versions: ProductVersions, request: LabRequest): void {
+function refuseIfDeployedWithCurrent(versions: ProductVersions, request: LabRequest): void {
   if (getDeployedVersion(versions, request) === 'previous') return;
   throw new LabError('input/invalid', `${request.name} was deployed with the current version, ${versions.current}.`, {
     field: 'lab',
@@ -84,16 +84,18 @@ export const upgradeAction = (versions: ProductVersions): RecipeAction =>
       // If labs start on the current version by default, only offer the action in those that chose the previous one.
       ...(getDefaultVersion(versions) === 'current' ? { where: { setting: versionKey, is: 'previous' } } : {}),
     },
-    check: ({ request }) => refuseCurrent(versions, request),
-    caution: (actionRequest) => versions.caution?.(actionRequest, listOlderNodes(versions, actionRequest)) ?? null,
+    check: ({ request }) => refuseIfDeployedWithCurrent(versions, request),
+    caution: (actionRequest) => versions.caution?.(actionRequest, listOutdatedNodes(versions, actionRequest)) ?? null,
     plan: (actionRequest) => {
       const { node, isRetry } = actionRequest;
-      const olderNodes = listOlderNodes(versions, actionRequest);
-      if (isRetry !== true && !olderNodes.includes(node) && versions.isUnfinished?.(actionRequest) !== true)
+      const outdatedNodes = listOutdatedNodes(versions, actionRequest);
+      const needsUpgrade =
+        isRetry === true || outdatedNodes.includes(node) || versions.isUnfinished?.(actionRequest) === true;
+      if (!needsUpgrade)
         throw new LabError('input/invalid', `${node} already has ${versions.product} ${versions.current}.`, {
           field: 'node',
         });
-      return versions.steps(actionRequest, olderNodes);
+      return versions.steps(actionRequest, outdatedNodes);
     },
   });
 
@@ -112,14 +114,14 @@ export function refuseUnsafeRestart({ view, node, settings, isRetry }: NodeActio
   const unresponsiveReplicas = databasesOnNode
     .flatMap(({ replicas }) => replicas)
     .filter((replica) => replica.node !== node && replica.kind !== 'none' && !replica.answers);
-  const unresponsive = [...new Set(unresponsiveReplicas.map((replica) => replica.node))];
-  if (unresponsive.length === 0) return;
+  const unresponsiveNodes = [...new Set(unresponsiveReplicas.map((replica) => replica.node))];
+  if (unresponsiveNodes.length === 0) return;
   throw new LabError(
     'input/invalid',
-    `${formatList(unresponsive)} ${plural(unresponsive.length, 'does', 'do')} not respond, so writes could stop while ${node} restarts.`,
+    `${formatList(unresponsiveNodes)} ${plural(unresponsiveNodes.length, 'does', 'do')} not respond, so writes could stop while ${node} restarts.`,
     {
       field: 'settings.force',
-      fix: `Repair ${formatList(unresponsive)} first. To upgrade ${node} anyway, turn on Force (\`--set force=true\`).`,
+      fix: `Repair ${formatList(unresponsiveNodes)} first. To upgrade ${node} anyway, turn on Force (\`--set force=true\`).`,
     },
   );
 }
@@ -130,15 +132,15 @@ export function refuseUnsafeRestart({ view, node, settings, isRetry }: NodeActio
  * @param programs the programs to check; by default all
  */
 export function waitForUpgradeStep(
-  { view: before, node }: NodeActionRequest,
-  current: string,
+  { view: viewBefore, node }: NodeActionRequest,
+  currentVersion: string,
   programs?: readonly string[],
 ): Step {
   const unmet = (view: LabView): string | null => {
     const reportedVersions = view.nodes.find(({ name }) => name === node)?.versions ?? {};
-    const names = programs ?? Object.keys(reportedVersions);
-    if (names.length === 0) return `${node} has not reported its version yet`;
-    const outdatedProgram = names.find((name) => !isRelease(reportedVersions[name], current));
+    const programNames = programs ?? Object.keys(reportedVersions);
+    if (programNames.length === 0) return `${node} has not reported its version yet`;
+    const outdatedProgram = programNames.find((name) => !isRelease(reportedVersions[name], currentVersion));
     if (outdatedProgram !== undefined) {
       const version = reportedVersions[outdatedProgram];
       return version === undefined
@@ -147,7 +149,7 @@ export function waitForUpgradeStep(
     }
     // Only the databases that worked on this node before the upgrade have to work again.
     for (const database of view.databases) {
-      const databaseBefore = before?.databases.find(({ id }) => id === database.id);
+      const databaseBefore = viewBefore?.databases.find(({ id }) => id === database.id);
       const workedBefore =
         databaseBefore !== undefined &&
         getTally(databaseBefore).state === 'quorum' &&
@@ -164,7 +166,7 @@ export function waitForUpgradeStep(
   return {
     kind: 'wait',
     id: 'upgraded',
-    title: `Wait until ${node} works with ${current}`,
+    title: `Wait until ${node} works with ${currentVersion}`,
     node,
     timeout: 120_000,
     unmet,

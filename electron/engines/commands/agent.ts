@@ -17,6 +17,17 @@ export interface AgentCommand {
  */
 const helloTimeoutMs = 10_000;
 
+const frameTypes = {
+  hello: 'H',
+  run: 'R',
+  stdout: 'O',
+  stderr: 'X',
+  inputAcknowledged: 'A',
+  outOfMemory: 'M',
+} as const;
+
+const fileDescriptors = { stdout: 1, stderr: 2 } as const;
+
 interface RunningCommand {
   readonly stream: AgentStream;
   code: number | null;
@@ -31,10 +42,10 @@ interface RunningCommand {
  * codes.
  */
 export class NodeAgent {
-  readonly #running = new Map<number, RunningCommand>();
+  readonly #commandsById = new Map<number, RunningCommand>();
   readonly #hello: Promise<boolean>;
   #nextId = 1;
-  #ended = false;
+  #hasEnded = false;
 
   /**
    * @param connection the agent's stdin and output, multiplexed by the engine
@@ -46,10 +57,10 @@ export class NodeAgent {
   ) {
     let resolveHello: (hasStarted: boolean) => void = () => {};
     this.#hello = new Promise((resolve) => (resolveHello = resolve));
-    // `H` is the hello, which is echoed back to the agent.
+    // The agent expects its hello to be echoed.
     const reader = new FrameReader((type, id, bytes) => {
-      if (type === 'H') {
-        this.#send('H', 0);
+      if (type === frameTypes.hello) {
+        this.#send(frameTypes.hello, 0);
         resolveHello(true);
       } else this.#handleFrame(type, id, bytes);
     });
@@ -76,34 +87,34 @@ export class NodeAgent {
 
   /** Whether the agent accepts no more commands. */
   get ended(): boolean {
-    return this.#ended;
+    return this.#hasEnded;
   }
 
   get idle(): boolean {
-    return this.#running.size === 0;
+    return this.#commandsById.size === 0;
   }
 
   /** Starts a command. If the agent has exited, the command ends at once without an exit code. */
   start({ argv, environment, readsStdin }: AgentCommand): Omit<NodeProcess, 'mark'> {
     const id = this.#nextId++;
     const stream = new AgentStream((type, bytes) => this.#send(type, id, bytes));
-    const running: RunningCommand = { stream, code: null };
-    if (this.#ended) stream.finish();
-    else this.#running.set(id, running);
+    const command: RunningCommand = { stream, code: null };
+    if (this.#hasEnded) stream.finish();
+    else this.#commandsById.set(id, command);
     const variables = Object.entries(environment).map(([name, value]) => `${name}=${value}`);
     const fields = [readsStdin ? '1' : '0', String(variables.length), ...variables, ...argv];
-    // `R` runs a command. Its payload is the fields, each terminated by a NUL byte.
-    this.#send('R', id, Buffer.from(fields.map((field) => `${field}\0`).join('')));
+    // The payload is the fields, each terminated by a NUL byte.
+    this.#send(frameTypes.run, id, Buffer.from(fields.map((field) => `${field}\0`).join('')));
     return {
       stream,
       exitCode: () =>
-        Promise.resolve({ running: this.#running.has(id), code: running.code, outOfMemory: running.outOfMemory }),
+        Promise.resolve({ running: this.#commandsById.has(id), code: command.code, outOfMemory: command.outOfMemory }),
     };
   }
 
   /** Tells the agent to exit once its running commands have finished. */
   close(): void {
-    this.#ended = true;
+    this.#hasEnded = true;
     if (this.connection.writable) this.connection.end();
   }
 
@@ -116,29 +127,27 @@ export class NodeAgent {
     process.nextTick(() => connection.uncork());
   }
 
-  /**
-   * Handles a frame: `O` stdout, `X` stderr, `A` input acknowledged, `M` out of memory. Any other type carries the exit
-   * code.
-   */
+  /** Handles a frame about a command. A frame whose type is not in `frameTypes` carries the exit code. */
   #handleFrame(type: string, id: number, bytes: Buffer): void {
-    const running = this.#running.get(id);
-    if (running === undefined) return;
-    if (type === 'O' || type === 'X') return running.stream.deliver(type === 'O' ? 1 : 2, bytes);
-    if (type === 'A') return running.stream.acknowledge(Number(bytes.toString()));
-    if (type === 'M') {
-      running.outOfMemory = true;
+    const command = this.#commandsById.get(id);
+    if (command === undefined) return;
+    if (type === frameTypes.stdout) return command.stream.deliver(fileDescriptors.stdout, bytes);
+    if (type === frameTypes.stderr) return command.stream.deliver(fileDescriptors.stderr, bytes);
+    if (type === frameTypes.inputAcknowledged) return command.stream.acknowledge(Number(bytes.toString()));
+    if (type === frameTypes.outOfMemory) {
+      command.outOfMemory = true;
       return;
     }
-    running.code = Number(bytes.toString());
-    this.#running.delete(id);
-    running.stream.finish();
-    if (this.#running.size === 0) this.onIdle();
+    command.code = Number(bytes.toString());
+    this.#commandsById.delete(id);
+    command.stream.finish();
+    if (this.#commandsById.size === 0) this.onIdle();
   }
 
   #end(): void {
-    this.#ended = true;
-    const unfinished = [...this.#running.values()];
-    this.#running.clear();
+    this.#hasEnded = true;
+    const unfinished = [...this.#commandsById.values()];
+    this.#commandsById.clear();
     for (const { stream } of unfinished) stream.finish();
     this.onIdle();
   }

@@ -19,14 +19,15 @@ export function buildNodeProgramCommand(name: NodeProgram): readonly string[] {
     // The `#line` directive makes Perl report errors with this file name and the right line.
     return `#line 1 "${file}"\n${text}`;
   };
-  // The program is preceded by its libraries: `frames.pl` for the protocol and, for the two programs that transfer
-  // files, `drafts.pl`.
-  const files = ['frames', ...(name.endsWith('-files') ? ['drafts'] : []), name];
+  // The program is preceded by its libraries. `frames.pl` has the protocol, and `drafts.pl` has helpers for
+  // transferring files.
+  const transfersFiles = name.endsWith('-files');
+  const files = ['frames', ...(transfersFiles ? ['drafts'] : []), name];
   const command = [
     'perl',
     '-e',
     files.map((file) => readSource(`${file}.pl`)).join(''),
-    // The agent gets the source of `drafts.pl` as an argument instead.
+    // The agent gets the source of `drafts.pl` as an argument, and not as a library.
     ...(name === 'agent' ? [readSource('drafts.pl')] : []),
   ];
   commandCache.set(name, command);

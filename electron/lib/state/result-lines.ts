@@ -3,7 +3,7 @@ import * as v from 'valibot';
 import { splitNonEmptyLines, tryParseJson, StateFile, tryReadTextSync } from './state-file.ts';
 
 /**
- * Returns the path of the file with the results of all trials. Despite its name, it has all kinds, because released
+ * Returns the path of the file that stores the results of all kinds of trial. It is named after drills because released
  * versions use that name.
  */
 export const getResultsFilePath = (stateFolder: string): string => join(stateFolder, 'drills.jsonl');
@@ -76,7 +76,7 @@ export class ResultLines<T extends { readonly at: number }> {
    * @throws Error of the file system
    */
   update(key: string, change: (result: T) => T): Promise<void> {
-    return this.#replace(key, (old) => old && change(old));
+    return this.#replace(key, (old) => (old === undefined ? undefined : change(old)));
   }
 
   /** Removes a result. Succeeds if there is none with this key. @throws Error of the file system */
@@ -90,19 +90,19 @@ export class ResultLines<T extends { readonly at: number }> {
    */
   async #replace(key: string, computeNewResult: (old: T | undefined) => T | undefined): Promise<void> {
     const { schema, maxCount, keyOf } = this.kind;
-    // Match the keys exactly: a line with additional keys is from a later version, and is left alone.
+    // A line with additional fields is from a later version, and is left alone.
     const exactSchema = v.strictObject(schema.entries);
     const isOfThisKind = (stored: unknown): stored is T => v.is(exactSchema, stored);
     await this.#file.change((text) => {
-      let replaced: T | undefined;
+      let oldResult: T | undefined;
       const otherLines = splitNonEmptyLines(text).filter((line) => {
         const stored = tryParseJson(line);
         if (!isOfThisKind(stored) || keyOf(stored) !== key) return true;
-        replaced = stored;
+        oldResult = stored;
         return false;
       });
-      const added = computeNewResult(replaced);
-      const lines = added === undefined ? otherLines : [...otherLines, JSON.stringify(added)];
+      const newResult = computeNewResult(oldResult);
+      const lines = newResult === undefined ? otherLines : [...otherLines, JSON.stringify(newResult)];
       const validLines = lines.filter((line) => tryParseJson(line) !== undefined);
       const expiredLines = new Set(validLines.filter((line) => isOfThisKind(tryParseJson(line))).slice(0, -maxCount));
       const retainedLines = validLines.filter((line) => !expiredLines.has(line));
@@ -114,8 +114,8 @@ export class ResultLines<T extends { readonly at: number }> {
   #parseResults(text: string | null): readonly T[] {
     const results = new Map<string, T>();
     for (const line of splitNonEmptyLines(text)) {
-      const result = v.safeParse(this.kind.schema, tryParseJson(line));
-      if (result.success) results.set(this.kind.keyOf(result.output), result.output);
+      const parsed = v.safeParse(this.kind.schema, tryParseJson(line));
+      if (parsed.success) results.set(this.kind.keyOf(parsed.output), parsed.output);
     }
     return [...results.values()].toSorted((a, b) => b.at - a.at).slice(0, this.kind.maxCount);
   }

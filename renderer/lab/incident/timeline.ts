@@ -12,7 +12,7 @@ import { labWords } from '../words.ts';
 export interface IncidentTimelineEntry {
   readonly text: string;
   readonly at: Millis | null;
-  /** The number of the line's fault. Null for a fault that is over, and for an event that is not a fault. */
+  /** Null for a fault that is over, and for an event that is not a fault. */
   readonly number: number | null;
 }
 
@@ -26,6 +26,12 @@ const maxOtherEntries = 4;
 const faultActions = ['change', 'die', 'pause', 'cut', 'no-leader', 'none-active', 'no-quorum', 'split'];
 const repairActions = ['heal', 'start', 'unpause', 'restore', 'destroy', 'leader', 'active', 'quorum'];
 const nodeActions = ['kill', 'stop', ...faultActions, ...repairActions];
+
+/**
+ * Builds the key of a fault. A node's cut has a key of its own, because a node can be cut and stopped independently.
+ */
+const buildFaultKey = ({ type, actor_name: name }: LabEvent, { isAboutCut }: { readonly isAboutCut: boolean }) =>
+  `${type} ${name} ${isAboutCut}`;
 
 /**
  * Builds the incident card's timeline, oldest first. It has a numbered line for each current fault, and a few lines for
@@ -52,44 +58,45 @@ export function buildIncidentTimeline(
     .toSorted((a, b) => a.at - b.at)
     .slice(-maxOtherEntries);
   return [
-    ...faults.map(({ happened, at }, index) => ({ text: happened, at, number: index + 1 })),
+    ...faults.map(({ happened: description, at }, index) => ({ text: description, at, number: index + 1 })),
     ...otherEntries.map(({ words, at }) => ({ text: words, at, number: null })),
     // Lines without a time come last. Comparing two of them gives NaN, which `|| 0` turns into a tie.
   ].toSorted((a, b) => (a.at ?? Infinity) - (b.at ?? Infinity) || 0);
 }
 
 /**
- * Replays the events to find when the current unhealthy period began. Returns Infinity if no fault is still open.
- * Each fault has a key that says what is broken, e.g. `node pg1 false` or `link`. A fault event adds its key to the
- * open faults, and a repair event with the same key removes it.
+ * Replays the events to find when the current unhealthy period began. Returns Infinity if no fault is still open. Each
+ * fault has a key that says what is broken. A fault event adds its key to the open faults, and a repair event with the
+ * same key removes it.
  */
 function findIncidentStart(events: readonly LabEvent[]): Millis {
   const openFaults = new Set<string>();
-  let [since, repairedAt] = [Infinity, -Infinity];
+  let startedAt = Infinity;
+  let repairedAt = -Infinity;
   for (const event of events) {
-    const { type, action, actor_name: name } = event;
+    const { type, action } = event;
     // A `recorder` event marks a gap in the recording. After a gap, all remaining faults of links and databases are
     // reported again, so only the faults of nodes stay open.
     if (type === 'recorder') {
       for (const key of openFaults) if (!key.startsWith('node ')) openFaults.delete(key);
     }
     if (type !== 'node' && type !== 'link' && type !== 'database') continue;
-    // All links share one key. A node has two keys, because it can be cut and stopped independently.
+    // All links share one key.
     const isAboutCut = action === 'cut' || action === 'restore';
-    const key = type === 'link' ? type : `${type} ${name} ${isAboutCut}`;
+    const key = type === 'link' ? type : buildFaultKey(event, { isAboutCut });
     if (repairActions.includes(action) && openFaults.has(key)) {
       openFaults.delete(key);
       repairedAt = getEventTime(event);
     }
-    // Destroying a node also ends its cut, whose key ends in `true`.
-    if (action === 'destroy') openFaults.delete(`${type} ${name} true`);
+    // Destroying a node also ends its cut.
+    if (action === 'destroy') openFaults.delete(buildFaultKey(event, { isAboutCut: true }));
     if (!faultActions.includes(action)) continue;
     // A fault shortly after a repair belongs to the same period, because the repair may have caused it, e.g. a split
     // brain after starting an old primary.
-    if (openFaults.size === 0 && getEventTime(event) - repairedAt >= changeSettleMs) since = getEventTime(event);
+    if (openFaults.size === 0 && getEventTime(event) - repairedAt >= changeSettleMs) startedAt = getEventTime(event);
     openFaults.add(key);
   }
-  return openFaults.size === 0 ? Infinity : since;
+  return openFaults.size === 0 ? Infinity : startedAt;
 }
 
 /**
@@ -99,14 +106,12 @@ function findIncidentStart(events: readonly LabEvent[]): Millis {
 function listNodeEntries(events: readonly LabEvent[], faults: readonly IncidentFault[]) {
   const nodeEvents = events.filter(({ type, action }) => type === 'node' && nodeActions.includes(action));
   const faultyNodes = faults.flatMap(({ kind, nodes }) => (kind === 'node' ? nodes : []));
-  const lastRepairIndex = new Map(
+  const lastRepairIndexByNode = new Map(
     nodeEvents.flatMap((event, index) => (repairActions.includes(event.action) ? [[event.actor_name, index]] : [])),
   );
-  return buildRecorderMarks(
-    nodeEvents.filter(
-      ({ actor_name: name }, index) => !faultyNodes.includes(name) || index <= (lastRepairIndex.get(name) ?? -1),
-    ),
-  );
+  const isPartOfCurrentFault = (node: string, index: number) =>
+    faultyNodes.includes(node) && index > (lastRepairIndexByNode.get(node) ?? -1);
+  return buildRecorderMarks(nodeEvents.filter(({ actor_name: node }, index) => !isPartOfCurrentFault(node, index)));
 }
 
 /**

@@ -10,7 +10,7 @@
   const shell = getShell();
   const lab = getLab();
   const writing = getWriting();
-  const view = $derived(writing.view?.state === 'ended' ? null : writing.view);
+  const activeWriting = $derived(writing.view?.state === 'ended' ? null : writing.view);
   const problem = $derived(writing.view?.problem ?? null);
   const isWide = $derived((innerWidth.current ?? 1440) > 1200);
 
@@ -18,29 +18,30 @@
    * The text beside the switch: that Keep writing is starting, stopping or waiting, or else its last or current outage.
    */
   const note = $derived.by((): { text: string; tip?: string; isBad?: true } | null => {
-    if (view === null) return null;
-    const { state, waitsFor, pause } = view;
+    if (activeWriting === null) return null;
+    const { state, waitsFor, pause: outage } = activeWriting;
     if (state === 'starting' || state === 'stopping') return { text: words[state] };
     if (waitsFor !== null) return { text: isWide ? words.waits[waitsFor] : words.waiting, tip: words.waits[waitsFor] };
-    // `pause` is the latest period without an acknowledged write. Its `to` is null while it continues.
-    if (pause === null) return null;
-    if (pause.to !== null) return { text: words.stopped(pause.to - pause.from), tip: words.stoppedTip };
+    // `outage` is the latest period without an acknowledged write.
+    if (outage === null) return null;
+    const { from: startedAt, to: endedAt } = outage;
+    if (endedAt !== null) return { text: words.stopped(endedAt - startedAt), tip: words.stoppedTip };
     // If some client can still write, only one side of a partition is failing.
-    const canSomeClientWrite = view.clients.some(({ writes }) => writes === 'acknowledged');
+    const canSomeClientWrite = activeWriting.clients.some(({ writes }) => writes === 'acknowledged');
     const formatFailing = canSomeClientWrite ? words.failingOnSide : words.failing;
-    return { text: formatFailing(Math.max(0, lab.presentTime - pause.from)), tip: words.stoppedTip, isBad: true };
+    return { text: formatFailing(Math.max(0, lab.presentTime - startedAt)), tip: words.stoppedTip, isBad: true };
   });
   const counts = $derived.by(() => {
-    if (view === null) return [];
-    const showsAtRisk = view.atRisk !== 0 && view.state === 'writing';
+    if (activeWriting === null) return [];
+    const showsAtRisk = activeWriting.atRisk !== 0 && activeWriting.state === 'writing';
     return (['acknowledged', 'atRisk', 'failed', 'lost'] as const)
-      .map((id) => ({ id, value: view[id], ...words.counts[id] }))
+      .map((id) => ({ id, value: activeWriting[id], ...words.counts[id] }))
       .filter(({ id }) => id !== 'atRisk' || showsAtRisk);
   });
 </script>
 
 {#if writing.isOffered}
-  <div class="writing" class:counting={view !== null} role="group" aria-label={words.name}>
+  <div class="writing" class:counting={activeWriting !== null} role="group" aria-label={words.name}>
     <div class="head">
       <button
         role="switch"
@@ -53,7 +54,7 @@
       </button>
       {#if note !== null}<span class="note" class:bad={note.isBad} title={note.tip}>{note.text}</span>{/if}
     </div>
-    {#if view !== null}
+    {#if activeWriting !== null}
       <dl>
         {#each counts as { id, value, label, tip } (id)}
           <div class={id} class:some={(value ?? 0) > 0} title={value === null ? words.unknownTip : tip}>

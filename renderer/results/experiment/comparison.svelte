@@ -7,7 +7,7 @@
   import Outcome from './outcome.svelte';
   import Plot from './plot.svelte';
 
-  /** Two experiments side by side on the Results page: their verdicts, a table of their figures, and their plots. */
+  /** Two experiments side by side on the Results page: their outcomes, a table of their figures, and their plots. */
   interface Props {
     views: readonly ExperimentView[];
   }
@@ -29,8 +29,10 @@
   const longestMs = $derived(Math.max(...views.map(({ duration }) => duration)));
   /** Labels the experiments A, B and so on. */
   const getLetter = (index: number) => String.fromCharCode('A'.charCodeAt(0) + index);
+  const [experimentHeading] = resultWords.kinds.experiment;
+  const headerRow = [experimentHeading, ...figures.map((figure) => words.figures[figure])];
   const rows = $derived([
-    [resultWords.kinds.experiment[0], ...figures.map((figure) => words.figures[figure])],
+    headerRow,
     ...views.flatMap((view, index) => {
       const stored = toStoredExperiment(view);
       return stored === null

@@ -11,9 +11,9 @@
    */
   interface Props {
     page: ManualPage;
-    onGo: (path: string, anchor: string) => unknown;
+    onNavigate: (path: string, anchor: string) => unknown;
   }
-  let { page, onGo }: Props = $props();
+  let { page, onNavigate }: Props = $props();
   const shell = getShell();
   const pieces = $derived(JSON.parse(page.json) as readonly ManualPiece[]);
 
@@ -23,14 +23,16 @@
    */
   function canFollow(url: string): boolean {
     const target = resolveManualLink(url, page.path);
-    return target === null || findManualPage(target.path) !== undefined;
+    const isWebLink = target === null;
+    return isWebLink || findManualPage(target.path) !== undefined;
   }
 
   function follow(event: MouseEvent, url: string): void {
     event.preventDefault();
     const target = resolveManualLink(url, page.path);
-    if (target === null) void openLink(shell, url);
-    else onGo(target.path, target.anchor);
+    const isWebLink = target === null;
+    if (isWebLink) void openLink(shell, url);
+    else onNavigate(target.path, target.anchor);
   }
 </script>
 
@@ -39,9 +41,9 @@
   bare content of any other link. The snippet is on one line, because white space between the pieces would be rendered.
 -->
 <!-- prettier-ignore -->
-{#snippet show(all: readonly ManualPiece[])}{#each all as piece, index (index)}{#if typeof piece === 'string'}<Unbroken text={piece} />{:else if piece.picture !== undefined}<img src={findManualPictureUrl(piece.picture.url, page.path)} alt={piece.picture.alt} />{:else if piece.url === undefined}<svelte:element this={piece.tag} data-anchor={piece.anchor}>{@render show(piece.children)}</svelte:element>{:else if canFollow(piece.url)}{@const url = piece.url}<a href="#/" title={url} onclick={(event) => follow(event, url)}>{@render show(piece.children)}</a>{:else}{@render show(piece.children)}{/if}{/each}{/snippet}
+{#snippet renderPieces(siblings: readonly ManualPiece[])}{#each siblings as piece, index (index)}{#if typeof piece === 'string'}<Unbroken text={piece} />{:else if piece.picture !== undefined}<img src={findManualPictureUrl(piece.picture.url, page.path)} alt={piece.picture.alt} />{:else if piece.url === undefined}<svelte:element this={piece.tag} data-anchor={piece.anchor}>{@render renderPieces(piece.children)}</svelte:element>{:else if canFollow(piece.url)}{@const url = piece.url}<a href="#/" title={url} onclick={(event) => follow(event, url)}>{@render renderPieces(piece.children)}</a>{:else}{@render renderPieces(piece.children)}{/if}{/each}{/snippet}
 
-<div class="text">{@render show(pieces)}</div>
+<div class="text">{@render renderPieces(pieces)}</div>
 
 <style>
   .text {
@@ -53,10 +55,7 @@
   img {
     display: block;
     width: 100%;
-    /*
-     * The aspect ratio that all pictures have. Without it, a heading that a link leads to would move once they have
-     * loaded.
-     */
+    /* All pictures have this aspect ratio. Reserving their space keeps a linked heading from moving when they load. */
     aspect-ratio: 1440 / 900;
     border: 1px solid var(--line);
     border-radius: var(--r-4);

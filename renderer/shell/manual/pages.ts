@@ -44,11 +44,13 @@ export function findManualPage(path: string): ManualPage | undefined {
 
 const findPages = (paths: readonly string[]) => paths.flatMap((path) => findManualPage(path) ?? []);
 
+const readmeContentsGroups = pagesByPath.get('README.md')?.listed ?? [];
+
 /**
  * The manual's navigation: the groups of the README's table of contents, with their pages. The first group also has the
  * README. The pages of node images and recipe folders are only reached through links.
  */
-export const manualGroups = (pagesByPath.get('README.md')?.listed ?? []).map(({ title, urls }, index) => ({
+export const manualGroups = readmeContentsGroups.map(({ title, urls }, index) => ({
   title,
   pages: findPages(index === 0 ? ['README.md', ...urls] : urls),
 }));

@@ -12,6 +12,7 @@ export interface ViewCondition {
   readonly path: readonly PathSegment[];
   /** Null if the condition only tests whether the field exists. */
   readonly compare: { readonly operator: ComparisonOperator; readonly value: string } | null;
+  /** Whether the field must not exist. */
   readonly not: boolean;
 }
 

@@ -39,7 +39,7 @@ export interface LabShellRunOptions {
 /**
  * Runs the commands of a walkthrough in its lab. A command either runs in a shell on a node, or is a `quorate` command,
  * which goes to the backend. A command with the option `save=NAME` stores its output, which later commands use as
- * `$NAME`. Saved outputs that look like secrets are masked in the results of commands on nodes.
+ * `$NAME`. Saved values that look like secrets are masked in the results of commands on nodes.
  */
 export class LabShell {
   readonly #savedValues = new Map<string, string>();
@@ -93,12 +93,12 @@ export class LabShell {
     return this.#secrets.mask(text);
   }
 
-  /** A copy of all saved outputs. It can contain secrets. */
+  /** A copy of all saved values. It can contain secrets. */
   get saved(): ReadonlyMap<string, string> {
     return new Map(this.#savedValues);
   }
 
-  /** Replaces the saved outputs by earlier ones, after the lab was restored to that time. */
+  /** Replaces the saved values by earlier ones, after the lab was restored to that time. */
   replaceSaved(saved: ReadonlyMap<string, string>): void {
     this.#savedValues.clear();
     for (const [name, value] of saved) this.#saveOutput(name, value);
@@ -162,11 +162,11 @@ export class LabShell {
     return this.#execOnNode(nodeName, ['bash', '-ec', this.#withAssignments(line)], options);
   }
 
-  /** Prefixes a command line with a shell assignment for each saved output that the line still uses as a variable. */
+  /** Prefixes a command line with a shell assignment for each saved value that the line still uses as a variable. */
   #withAssignments(line: string): string {
     const usedVariables = listShellVariables(line);
-    const usedOutputs = new Map([...this.#savedValues].filter(([name]) => usedVariables.has(name)));
-    return `${formatShellAssignments(usedOutputs)}${line}`;
+    const usedValues = new Map([...this.#savedValues].filter(([name]) => usedVariables.has(name)));
+    return `${formatShellAssignments(usedValues)}${line}`;
   }
 
   /** Runs a program on a node by its cached engine ID. If there is none, or the ID is stale, the node is looked up. */

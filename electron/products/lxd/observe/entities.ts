@@ -26,54 +26,54 @@ export function groupResultsByTable(results: readonly (readonly SqlResultRow[])[
 /**
  * Builds the views of the entities in LXD's global database: its instances, pools, networks, images and volumes. They
  * are sorted by kind and name, and each has the command that shows it to a user.
- * @param statuses the statuses of instances by {@link getProjectKey}, e.g. `Running`, which no table has
- * @param client the client command, e.g. `lxc`
+ * @param statuses the statuses of instances, e.g. `Running`, by {@link getQualifiedName}. The tables do not have them.
+ * @param clientCommand e.g. `lxc`
  */
 export function buildLxdEntities(
   rows: GlobalRows,
   statuses: Readonly<Record<string, string>>,
-  client: string,
+  clientCommand: string,
 ): readonly EntityView[] {
   const formatShowCommand = (row: SqlResultRow, ...args: readonly string[]): string => {
     const project = row['project'] ?? 'default';
-    return formatShellLine([client, ...args, ...(project === 'default' ? [] : ['--project', String(project)])]);
+    return formatShellLine([clientCommand, ...args, ...(project === 'default' ? [] : ['--project', String(project)])]);
   };
   // A volume's command needs `--target`, because members can have different volumes with the same name.
   const getTargetArgs = (row: SqlResultRow) => (row['node'] === null ? [] : ['--target', getCellText(row, 'node')]);
   return [
-    ...groupIntoEntities(rows.instances, getProjectKey, (row) => ({
+    ...groupIntoEntities(rows.instances, getQualifiedName, (row) => ({
       kind: 'instance',
       command: formatShowCommand(row, 'info', getName(row)),
-      name: withProject(row, getCellText(row, 'name')),
-      state: statuses[getProjectKey(row)] ?? null,
-      facts: [fact('Type', decode('instance', row['type']))],
+      name: appendProject(row, getCellText(row, 'name')),
+      state: statuses[getQualifiedName(row)] ?? null,
+      facts: [fact('Type', getCodeName('instance', row['type']))],
     })),
     ...groupIntoEntities(rows.pools, getName, (row) => ({
       kind: 'storage pool',
       command: formatShowCommand(row, 'storage', 'show', getName(row)),
       name: getName(row),
-      state: decode('state', row['state']),
+      state: getCodeName('state', row['state']),
       facts: [fact('Driver', getCellText(row, 'driver'))],
     })),
-    ...groupIntoEntities(rows.networks, getProjectKey, (row) => ({
+    ...groupIntoEntities(rows.networks, getQualifiedName, (row) => ({
       kind: 'network',
       command: formatShowCommand(row, 'network', 'show', getName(row)),
-      name: withProject(row, getName(row)),
-      state: decode('state', row['state']),
-      facts: [fact('Type', decode('network', row['type']))],
+      name: appendProject(row, getName(row)),
+      state: getCodeName('state', row['state']),
+      facts: [fact('Type', getCodeName('network', row['type']))],
     })),
-    ...groupIntoEntities(rows.images, imageKey, (row) => ({
+    ...groupIntoEntities(rows.images, getImageKey, (row) => ({
       kind: 'image',
       command: formatShowCommand(row, 'image', 'info', getShortFingerprint(row)),
       // An image without aliases is named by its fingerprint.
-      name: withProject(row, getCellText(row, 'aliases').split(',').join(', ') || getShortFingerprint(row)),
+      name: appendProject(row, getCellText(row, 'aliases').split(',').join(', ') || getShortFingerprint(row)),
       state: null,
       facts: [
         fact('Fingerprint', getShortFingerprint(row)),
         fact('Size', `${(Number(row['size']) / 1e6).toFixed(2)} MB`),
       ],
     })),
-    ...groupIntoEntities(rows.volumes, volumeKey, (row) => ({
+    ...groupIntoEntities(rows.volumes, getVolumeKey, (row) => ({
       kind: 'custom volume',
       command: formatShowCommand(
         row,
@@ -84,33 +84,36 @@ export function buildLxdEntities(
         getName(row),
         ...getTargetArgs(row),
       ),
-      name: withProject(row, `${getCellText(row, 'pool')}/${getName(row)}`),
+      name: appendProject(row, `${getCellText(row, 'pool')}/${getName(row)}`),
       state: null,
-      facts: [fact('Content type', decode('content', row['content_type']))],
+      facts: [fact('Content type', getCodeName('content', row['content_type']))],
     })),
   ];
 }
 
-/** Returns the key of an instance or a network, e.g. `default c1`. Names are only unique within a project. */
-function getProjectKey(row: SqlResultRow): string {
+/**
+ * Returns the name of an instance or a network with its project, e.g. `default c1`. Names are only unique within a
+ * project.
+ */
+function getQualifiedName(row: SqlResultRow): string {
   return `${getCellText(row, 'project')} ${getName(row)}`;
 }
 
-const imageKey = (row: SqlResultRow) => `${getCellText(row, 'project')} ${getCellText(row, 'fingerprint')}`;
-const volumeKey = (row: SqlResultRow) => `${getCellText(row, 'pool')} ${getProjectKey(row)}`;
+const getImageKey = (row: SqlResultRow) => `${getCellText(row, 'project')} ${getCellText(row, 'fingerprint')}`;
+const getVolumeKey = (row: SqlResultRow) => `${getCellText(row, 'pool')} ${getQualifiedName(row)}`;
 const getName = (row: SqlResultRow) => getCellText(row, 'name');
 const getShortFingerprint = (row: SqlResultRow) => getCellText(row, 'fingerprint').slice(0, 12);
 const fact = (label: string, value: string) => ({ label, value });
 
 /** Appends the project to a name, unless it is the default project. */
-function withProject(row: SqlResultRow, name: string): string {
+function appendProject(row: SqlResultRow, name: string): string {
   const project = getCellText(row, 'project');
   return project === 'default' ? name : `${name} (project ${project})`;
 }
 
 /** Returns LXD's name for a numeric code, or the number as text if the code is unknown. */
-function decode(kind: keyof typeof codeNames, number: SqlResultRow[string] | undefined): string {
-  return codeNames[kind][Number(number)] ?? String(number);
+function getCodeName(kind: keyof typeof codeNames, code: SqlResultRow[string] | undefined): string {
+  return codeNames[kind][Number(code)] ?? String(code);
 }
 
 /**
@@ -120,23 +123,23 @@ function decode(kind: keyof typeof codeNames, number: SqlResultRow[string] | und
  */
 function groupIntoEntities(
   rows: readonly SqlResultRow[],
-  key: (row: SqlResultRow) => string,
-  describe: (row: SqlResultRow) => Pick<EntityView, 'kind' | 'name' | 'state' | 'facts' | 'command'>,
+  getKey: (row: SqlResultRow) => string,
+  describeEntity: (row: SqlResultRow) => Pick<EntityView, 'kind' | 'name' | 'state' | 'facts' | 'command'>,
 ): readonly EntityView[] {
   const groups = new Map<string, SqlResultRow[]>();
-  for (const row of rows) groups.set(key(row), [...(groups.get(key(row)) ?? []), row]);
+  for (const row of rows) groups.set(getKey(row), [...(groups.get(getKey(row)) ?? []), row]);
   return [...groups.values()]
     .flatMap((group) => {
-      const [first] = group;
-      if (first === undefined) return [];
+      const [firstRow] = group;
+      if (firstRow === undefined) return [];
       const locations = group
         .filter((row) => row['node'] !== null)
         .map((row) => ({
           node: getCellText(row, 'node'),
-          state: row['node_state'] === undefined ? null : decode('state', row['node_state']),
+          state: row['node_state'] === undefined ? null : getCodeName('state', row['node_state']),
         }))
         .toSorted((a, b) => compareNames(a.node, b.node));
-      const view = describe(first);
+      const view = describeEntity(firstRow);
       const isPendingAnywhere = [view.state, ...locations.map(({ state }) => state)].includes('Pending');
       return [{ ...view, pending: isPendingAnywhere, on: locations }];
     })
@@ -150,18 +153,20 @@ function groupIntoEntities(
 export function mapEntitiesToNodes(
   entities: readonly EntityView[],
   members: readonly SqlResultRow[],
-  nodeAt: (address: string) => string | null,
+  findNodeByAddress: (address: string) => string | null,
 ): readonly EntityView[] {
-  const nodes = new Map(members.map((row) => [getCellText(row, 'name'), nodeAt(getCellText(row, 'address'))]));
+  const nodeByMemberName = new Map(
+    members.map((row) => [getCellText(row, 'name'), findNodeByAddress(getCellText(row, 'address'))]),
+  );
   return entities.map((entity) => ({
     ...entity,
-    on: entity.on.map((location) => ({ ...location, node: nodes.get(location.node) ?? location.node })),
+    on: entity.on.map((location) => ({ ...location, node: nodeByMemberName.get(location.node) ?? location.node })),
   }));
 }
 
 /**
  * Extracts the statuses of instances from the response to `GET /1.0/instances?recursion=1&all-projects=true`, by
- * {@link getProjectKey}.
+ * {@link getQualifiedName}.
  */
 export function readInstanceStatuses(metadata: unknown): Readonly<Record<string, string>> {
   const instances: unknown[] = Array.isArray(metadata) ? metadata : [];

@@ -12,13 +12,13 @@ import { parseRouterReply, parseUnparsedFlows, type DatapathTraversal } from './
 
 /**
  * What ovn-trace and the state of the lab show about a packet and its reply. `hops` is the path of the packet, and
- * `answer` is that of the reply. `simulation` is the raw output of ovn-trace, and `passages` is that output parsed: the
- * flows that the packet matched in each switch or router.
+ * `answer` is that of the reply. `simulation` is the raw output of ovn-trace.
  */
 export type PacketTraceResult = Pick<
   PacketTrace,
   'delivered' | 'verdict' | 'headline' | 'hops' | 'answer' | 'simulation' | 'rulesMayDiffer'
 > & {
+  /** The flows that the packet matched in each switch or router. */
   readonly passages: readonly DatapathTraversal[];
 };
 
@@ -27,8 +27,8 @@ const maxBackends = 8;
 
 /**
  * Traces a packet and its reply through the logical network, and judges whether they arrive. ovn-trace would pick a
- * load balancer's backend at random, so each backend gets its own run. If the backends have different verdicts, the
- * overall verdict is `unknown`.
+ * load balancer's backend at random, so it is run once without forcing a backend, and then once for each backend. If
+ * the backends have different verdicts, the overall verdict is `unknown`.
  * @param tunnels the state of the tunnels, or null to judge by the rules alone
  * @param probe the packet to trace
  */
@@ -55,16 +55,15 @@ export async function tracePacketAndReply(
   const workingResults = backendResults.filter(({ verdict }) => verdict === 'works');
   // Show the first backend that does not work, if there is one.
   const shownResult = backendResults.find(({ verdict }) => verdict !== 'works') ?? backendResults[0];
-  // If no backend was traced on its own, the unforced run is the result.
+  // If no backend was traced on its own, the unforced path is the result.
   const { backend, ...result } = shownResult ?? {
     ...(await evaluateSimulatedPath(network, tunnels, probe, unforcedPath, ovnTrace)),
     backend: '',
   };
-  // Says how many backends were traced, if not all. If none was traced on its own, the unforced run counts as one.
+  // The unforced path also leads to one backend.
+  const tracedCount = Math.max(backendResults.length, 1);
   const coverageNote =
-    backendResults.length < backends.length
-      ? ` (followed to ${backendResults.length || 1} of ${backends.length} backends)`
-      : '';
+    backendResults.length < backends.length ? ` (followed to ${tracedCount} of ${backends.length} backends)` : '';
   if (backendResults.every(({ verdict }) => verdict === result.verdict))
     return { ...result, headline: `${result.headline}${coverageNote}` };
   const headline = `Works for ${workingResults.length} of ${backendResults.length} backends${coverageNote}. For ${backend}: ${result.headline}`;
@@ -97,21 +96,19 @@ async function evaluateSimulatedPath(
   const hops = await markBlockedArp(probe, hopsBeforeArpCheck);
   const forwardPath = { probe, passages, hops };
   const replyProbe = findStoppingHop(hops) === undefined ? buildReplyProbe(network, forwardPath) : null;
-  // Whether a trace of the rules alone would end differently. Passing null for `tunnels` gives such a trace, which
-  // ignores the state of ports, gateways and tunnels.
-  const rulesMayDiffer =
-    findStoppingHop(hopsBeforeArpCheck)?.text !== findStoppingHop(buildTraceHops(network, null, probe, passages))?.text;
+  // A trace without the state of the tunnels goes by the rules alone, and also ignores the state of ports and gateways.
+  const rulesOnlyHops = buildTraceHops(network, /* tunnels */ null, probe, passages);
+  const rulesMayDiffer = findStoppingHop(hopsBeforeArpCheck)?.text !== findStoppingHop(rulesOnlyHops)?.text;
   const buildResult = (replyHops: readonly TraceHop[]) => ({
     hops,
     answer: replyHops,
     passages,
     rulesMayDiffer,
-    ...deriveVerdict(probe, hops, replyHops, tunnels === null),
+    ...deriveVerdict(probe, hops, replyHops, /* isRulesOnly */ tunnels === null),
   });
   if (replyProbe === null || simulation === null) return { ...buildResult([]), simulation };
-  // If a router is pinged, the output already shows the reply's way through that router. Normally the reply leaves by
-  // the port on which the ping came, and the code after this block traces it from there. If the reply is dropped or
-  // leaves by another port, the trace ends here.
+  // If a router is pinged, the output already shows the reply's way through that router. If the reply is dropped, or
+  // leaves by another port than the ping came in on, the trace ends there.
   const lastHop = hops.at(-1);
   const routerReply =
     lastHop?.kind === 'router' ? parseRouterReply(simulation.output, lastHop.inPort ?? '') : undefined;
@@ -153,19 +150,21 @@ function deriveVerdict(
   { protocol }: TraceProbe,
   hops: readonly TraceHop[],
   replyHops: readonly TraceHop[],
-  onlyRules: boolean,
+  isRulesOnly: boolean,
 ): Pick<PacketTrace, 'delivered' | 'verdict' | 'headline'> {
-  const [stoppingHop, replyStoppingHop, lastHop] = [findStoppingHop(hops), findStoppingHop(replyHops), hops.at(-1)];
+  const stoppingHop = findStoppingHop(hops);
+  const replyStoppingHop = findStoppingHop(replyHops);
+  const lastHop = hops.at(-1);
   if (stoppingHop?.state === 'unknown')
     return { delivered: false, verdict: 'unknown', headline: `Not known beyond ${stoppingHop.name}` };
   if (stoppingHop !== undefined)
     return {
       delivered: false,
       verdict: 'fails',
-      headline: `${onlyRules ? 'The rules drop it' : 'Dropped'} at ${stoppingHop.name}`,
+      headline: `${isRulesOnly ? 'The rules drop it' : 'Dropped'} at ${stoppingHop.name}`,
     };
   const receiverText = lastHop?.kind === 'switch' ? `the ports of ${lastHop.name}` : lastHop?.name;
-  const deliveredText = `${onlyRules ? 'The rules let it through' : 'Delivered'} to ${receiverText}`;
+  const deliveredText = `${isRulesOnly ? 'The rules let it through' : 'Delivered'} to ${receiverText}`;
   if (replyStoppingHop === undefined) return { delivered: true, verdict: 'works', headline: deliveredText };
   const isReplyDropped = replyStoppingHop.state === 'dropped';
   const replyText = `${protocol === 'udp' ? 'an' : 'the'} answer is ${isReplyDropped ? 'dropped at' : 'not known beyond'} ${replyStoppingHop.name}`;

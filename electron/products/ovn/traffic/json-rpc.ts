@@ -17,31 +17,31 @@ const beforeMessageStartPattern = new RegExp(`(?=${messageStartPattern.source})`
 const maxMessageStartLength = '{"method":'.length;
 
 /**
- * Extracts OVSDB's JSON-RPC messages from a captured TCP stream, for display. They have no separators. The start of
- * each is searched for, so the capture can begin anywhere in the stream.
+ * Extracts OVSDB's JSON-RPC messages from a captured TCP stream, for display. The stream has no separators between
+ * messages. The reader searches for the start of each message, so the capture can begin anywhere in the stream.
  */
 export class JsonRpcReader implements MessageReader {
   /** The parser of the message in progress, or null between messages. */
   #parser: JsonStream | null = null;
   /** The end of the last chunk, if it may be the beginning of a message. */
-  #tail = '';
+  #incompleteMessageStart = '';
 
-  /** @param describe describes a request. It is not called for `echo` or for replies */
+  /** @param describeRequest is not called for `echo` requests */
   constructor(private readonly describe: (request: CapturedRpcRequest) => ProtocolMessage) {}
 
   push(bytes: Buffer): readonly ProtocolMessage[] {
     // Decode as Latin-1, because a chunk can end inside a UTF-8 character. Only ASCII parts of a message are shown.
-    const text = this.#tail + bytes.toString('latin1');
+    const text = this.#incompleteMessageStart + bytes.toString('latin1');
     const lastBraceIndex = text.lastIndexOf('{');
     const mayEndInMessageStart =
       lastBraceIndex >= 0 &&
       text.length - lastBraceIndex < maxMessageStartLength &&
       !text.includes('}', lastBraceIndex);
-    this.#tail = mayEndInMessageStart ? text.slice(lastBraceIndex) : '';
+    this.#incompleteMessageStart = mayEndInMessageStart ? text.slice(lastBraceIndex) : '';
     const readableText = mayEndInMessageStart ? text.slice(0, lastBraceIndex) : text;
     return readableText
       .split(beforeMessageStartPattern)
-      .flatMap((part) => this.#read(part))
+      .flatMap((part) => this.#parsePart(part))
       .flatMap((value) => this.#toMessage(value) ?? []);
   }
 
@@ -49,7 +49,7 @@ export class JsonRpcReader implements MessageReader {
    * Parses a part of the stream, and returns the messages that it completes.
    * @param part text in which a message can only begin at the start
    */
-  #read(part: string): readonly unknown[] {
+  #parsePart(part: string): readonly unknown[] {
     if (this.#parser === null && !messageStartPattern.test(part)) return [];
     this.#parser ??= new JsonStream();
     try {

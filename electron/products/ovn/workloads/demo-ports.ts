@@ -22,18 +22,18 @@ export function waitForPort(node: string, timeoutSeconds = 60): NodeCommand {
   );
 }
 
-/** The condition that {@link waitForPort} waits for, which is its last argument. */
+/** The last argument of {@link buildWaitForPortCommand}: the condition that it waits for. */
 export const ovnInstalledCondition = 'external-ids:ovn-installed=true';
 
 /**
- * Returns the arguments of `ovs-vsctl` that add the internal port `vmK` of node-K. The node sets its address at each
- * start.
+ * Returns the arguments of `ovs-vsctl` that add the internal port `vmK` of node-K. At each start, the node gives the
+ * port the IP address in `quorate-address`.
  */
 export function buildDemoInterfaceArgs(labNode: NumberedNode): readonly string[] {
   const port = `vm${labNode.number}`;
   return [
     ...splitArgs(`-- --may-exist add-port br-int ${port} -- set interface ${port} type=internal`),
-    `mac="${workloadMac(labNode)}"`,
+    `mac="${getWorkloadMac(labNode)}"`,
     `external-ids:iface-id=${port}`,
     `external-ids:quorate-address=10.0.0.${labNode.number}/24`,
   ];
@@ -48,11 +48,11 @@ export function buildDemoSwitchArgs(labNodes: readonly NumberedNode[]): readonly
     ...splitArgs('--may-exist ls-add ls0'),
     ...labNodes.flatMap((labNode) => [
       ...splitArgs(`-- --may-exist lsp-add ls0 vm${labNode.number} -- lsp-set-addresses vm${labNode.number}`),
-      `${workloadMac(labNode)} 10.0.0.${labNode.number}`,
+      `${getWorkloadMac(labNode)} 10.0.0.${labNode.number}`,
     ]),
   ];
 }
 
-const workloadMac = (labNode: NumberedNode) => `02:00:00:00:00:${String(labNode.number).padStart(2, '0')}`;
+const getWorkloadMac = (labNode: NumberedNode) => `02:00:00:00:00:${String(labNode.number).padStart(2, '0')}`;
 
 const splitArgs = (line: string) => line.split(' ');

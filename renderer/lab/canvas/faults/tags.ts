@@ -4,14 +4,15 @@ import type { CanvasLayout } from '../layout.ts';
 import type { PartitionPicture } from '../sides/partition-picture.ts';
 
 /**
- * Returns how many faulty links can all be drawn. With more, only those of one node are drawn, and each node shows its
- * count. The limit is lower with several rows, because there is little room between them.
+ * Returns the maximum number of faulty links for which the canvas draws all lines. With more, it draws only those of
+ * one node, and each node shows its count. The limit is lower with several rows, because there is little room between
+ * them.
  */
-const getMaxLines = ({ rows, linkRouting }: CanvasLayout): number =>
+const getMaxLinesOnCanvas = ({ rows, linkRouting }: CanvasLayout): number =>
   rows.length > 1 && linkRouting === undefined ? 2 : 5;
 
 /**
- * The maximum number of lines that are drawn for one node. Beyond that, only its link to a second selected node is
+ * The maximum number of lines that are drawn for one node. Beyond that, only its link to a second focused node is
  * drawn.
  */
 const maxLinesPerNode = 8;
@@ -21,16 +22,17 @@ const touches = ({ from, to }: FaultyLink, node: string | undefined): boolean =>
 /**
  * Selects the faulty links that get a line on the canvas. Only `otherFaults`, the faults that are not part of a
  * partition, can get one, because the sides of a partition are framed instead.
- * @param focus the hovered or selected nodes
+ * @param focusedNodes the hovered or selected nodes
  */
 export function selectDrawnLinks(
   { otherFaults }: LinkOverview,
   layout: CanvasLayout,
-  focus: readonly string[],
+  focusedNodes: readonly string[],
 ): readonly FaultyLink[] {
-  if (otherFaults.length <= getMaxLines(layout)) return otherFaults;
-  const nodeLinks = otherFaults.filter((link) => touches(link, focus[0]));
-  return nodeLinks.length <= maxLinesPerNode ? nodeLinks : nodeLinks.filter((link) => touches(link, focus[1]));
+  if (otherFaults.length <= getMaxLinesOnCanvas(layout)) return otherFaults;
+  const [firstNode, secondNode] = focusedNodes;
+  const nodeLinks = otherFaults.filter((link) => touches(link, firstNode));
+  return nodeLinks.length <= maxLinesPerNode ? nodeLinks : nodeLinks.filter((link) => touches(link, secondNode));
 }
 
 /** What a node's card shows about the faults of its links. */
@@ -50,8 +52,8 @@ export function buildFaultTag(
   node: string,
   picture: PartitionPicture | null,
 ): FaultTag {
-  const faultyLinkCount =
-    otherFaults.length <= getMaxLines(layout) ? 0 : otherFaults.filter((link) => touches(link, node)).length;
+  const areAllLinksDrawn = otherFaults.length <= getMaxLinesOnCanvas(layout);
+  const faultyLinkCount = areAllLinksDrawn ? 0 : otherFaults.filter((link) => touches(link, node)).length;
   const shownSides =
     picture?.kind === 'sides' ? { groups: picture.groups, bridges: picture.bridgeNodes, limitedToNetworks: [] } : sides;
   return { side: findNodeSideName(shownSides, node), faultyLinkCount };

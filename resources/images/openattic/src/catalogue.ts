@@ -20,6 +20,7 @@ export interface Host {
 interface OwnedObject {
   readonly name: string;
   readonly host: string;
+  /** The size in megabytes, under openATTIC's name for it. */
   readonly megs: number;
   /** The kind of storage behind the object, e.g. `sparse file`. */
   readonly type: string;

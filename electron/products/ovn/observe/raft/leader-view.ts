@@ -7,8 +7,8 @@ import type { ClusterStatus, ListedServer } from './cluster-status.ts';
 export type FollowerProblem = 'unreachable' | 'behind';
 
 /**
- * How long a problem must persist to be confirmed. A leader that was busy has old messages from all servers, and
- * replicating a write over a slow link takes seconds.
+ * How long a problem must persist to be confirmed. A leader that was briefly busy reports all followers as unreachable,
+ * and replicating a write over a slow link takes seconds.
  */
 const confirmationDelayMs: Readonly<Record<FollowerProblem, Millis>> = { unreachable: 300, behind: 5000 };
 
@@ -28,7 +28,7 @@ const leaderPollIntervalMs = { healthy: 900, unconfirmed: 320 };
 interface ReportedProblem {
   readonly problem: FollowerProblem;
   readonly since: Millis;
-  /** The index of the server's last log entry at the time `since`. If it increases, the server is not stuck. */
+  /** The index of the follower's last log entry at the time `since`. If it increases, the follower is not stuck. */
   readonly index: number | null;
 }
 
@@ -41,7 +41,7 @@ export class LeaderView {
   /** The server id and term of the leader that made the reports. Empty if there is none. */
   #leadership = '';
   /** When the last recorded status was read. */
-  #seenAt: Millis = 0;
+  #lastReadAt: Millis = 0;
   #linkDelayMs = 0;
   #nextPollDelayMs = leaderPollIntervalMs.healthy;
   readonly #problemsByServer = new Map<string, ReportedProblem>();
@@ -56,9 +56,9 @@ export class LeaderView {
   record(status: ClusterStatus, readAt: Millis, linkDelayMs = 0): void {
     const leadership = `${status.serverId} ${status.term}`;
     if (leadership !== this.#leadership) this.forget();
-    if (readAt === this.#seenAt) return;
+    if (readAt === this.#lastReadAt) return;
     this.#leadership = leadership;
-    this.#seenAt = readAt;
+    this.#lastReadAt = readAt;
     this.#linkDelayMs = linkDelayMs;
     const followers = status.servers.filter(({ id }) => id !== status.serverId);
     for (const server of followers) {
@@ -78,7 +78,7 @@ export class LeaderView {
   /** Forgets all reports. Called when there is no leader, or a new one. */
   forget(): void {
     this.#leadership = '';
-    this.#seenAt = 0;
+    this.#lastReadAt = 0;
     this.#nextPollDelayMs = leaderPollIntervalMs.healthy;
     this.#problemsByServer.clear();
   }
@@ -116,7 +116,7 @@ export class LeaderView {
 
   #isConfirmed({ problem, since }: ReportedProblem): boolean {
     // Allow for two round trips over slow links, because TCP can need a second one before it sends more.
-    return this.#seenAt - since >= confirmationDelayMs[problem] + 2 * this.#linkDelayMs;
+    return this.#lastReadAt - since >= confirmationDelayMs[problem] + 2 * this.#linkDelayMs;
   }
 }
 
@@ -131,8 +131,11 @@ const getUnreachableThresholdMs = ({ electionTimer }: ClusterStatus) => Math.max
  * Returns the time since the leader's last message from a server. It is capped at the time since the election, before
  * which the leader had no reason to hear from the others.
  */
-function getTimeSinceMessageMs({ lastMessage }: ListedServer, { ledFor }: ClusterStatus): number {
-  return Math.min(lastMessage ?? Number.POSITIVE_INFINITY, ledFor ?? 0);
+function getTimeSinceMessageMs(
+  { lastMessage: sinceLastMessageMs }: ListedServer,
+  { ledFor: sinceElectionMs }: ClusterStatus,
+): number {
+  return Math.min(sinceLastMessageMs ?? Number.POSITIVE_INFINITY, sinceElectionMs ?? 0);
 }
 
 /**
@@ -143,17 +146,15 @@ function getTimeUntilUnreachableMs(server: ListedServer, status: ClusterStatus):
   const sinceMessageMs = getTimeSinceMessageMs(server, status);
   const remainingMs = getUnreachableThresholdMs(status) - sinceMessageMs;
   const marginMs = 10;
-  return sinceMessageMs > getLateThresholdMs(status) && remainingMs >= 0
-    ? remainingMs + marginMs
-    : Number.POSITIVE_INFINITY;
+  const isLate = sinceMessageMs > getLateThresholdMs(status);
+  return isLate && remainingMs >= 0 ? remainingMs + marginMs : Number.POSITIVE_INFINITY;
 }
 
-/**
- * Returns a follower's problem according to one status of the leader, or null. `matchIndex` is the follower's last
- * entry.
- */
+/** Returns a follower's problem according to one status of the leader, or null. */
 function findProblem(server: ListedServer, status: ClusterStatus): FollowerProblem | null {
   if (getTimeSinceMessageMs(server, status) > getUnreachableThresholdMs(status)) return 'unreachable';
-  const { matchIndex } = server;
-  return matchIndex !== null && status.lastIndex !== null && matchIndex < status.lastIndex ? 'behind' : null;
+  const { matchIndex: followerLastIndex } = server;
+  const { lastIndex: leaderLastIndex } = status;
+  const isBehind = followerLastIndex !== null && leaderLastIndex !== null && followerLastIndex < leaderLastIndex;
+  return isBehind ? 'behind' : null;
 }

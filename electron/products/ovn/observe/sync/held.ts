@@ -1,8 +1,8 @@
 import type { Replica } from '../../../../../shared/model/database.ts';
 
 /**
- * The path of a socket that does not exist. Actions make an active OVSDB server a backup of it to hold its writes: the
- * server keeps its rows, and becomes read-only.
+ * The path of a socket that does not exist. To stop the writes of an active OVSDB server, an action tells it to
+ * replicate from this socket. The server then keeps its rows, and becomes a read-only backup.
  */
 export const nonexistentSocket = '/run/nowhere';
 

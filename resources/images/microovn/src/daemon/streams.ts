@@ -3,7 +3,7 @@ import { connect as connectSecurely, createSecureContext, type SecureContext, ty
 import { JsonRpcSession, type Json, type TextStream, type Timers } from '../../../../../shared/ovsdb/session.ts';
 import { fingerprint, type KeyPair } from './x509.ts';
 
-/** Node's timers for sessions. */
+/** The timers that JSON-RPC sessions use, backed by `setTimeout`. */
 export const nodeTimers: Timers = {
   after(ms, run) {
     const timer = setTimeout(run, ms);
@@ -44,7 +44,7 @@ export interface PinnedCertificates {
 }
 
 /** TLS contexts are cached, because loading a key takes about as long as a handshake. */
-const contexts = new WeakMap<KeyPair, SecureContext>();
+const secureContextCache = new WeakMap<KeyPair, SecureContext>();
 
 /**
  * Opens a TLS connection to a member, and checks the member's certificate before anything is sent. The check compares
@@ -58,13 +58,14 @@ export async function connectPinned(
 ): Promise<TLSSocket> {
   const { key, certificate } = pinned.client;
   // Without `ca`, Node would load all public authorities, although only the fingerprint counts.
-  const secureContext = contexts.get(pinned.client) ?? createSecureContext({ key, cert: certificate, ca: [] });
-  contexts.set(pinned.client, secureContext);
+  const secureContext =
+    secureContextCache.get(pinned.client) ?? createSecureContext({ key, cert: certificate, ca: [] });
+  secureContextCache.set(pinned.client, secureContext);
   const socket = connectSecurely({ host, port, secureContext, rejectUnauthorized: false });
   socket.setNoDelay(true);
   await waitUntilConnected(socket, 'secureConnect', timeoutMs);
-  const peer = socket.getPeerX509Certificate();
-  if (peer === undefined || fingerprint(peer) !== pinned.fingerprint) {
+  const peerCertificate = socket.getPeerX509Certificate();
+  if (peerCertificate === undefined || fingerprint(peerCertificate) !== pinned.fingerprint) {
     socket.destroy();
     throw new Error(`${host}:${port} does not show the certificate of the cluster`);
   }
