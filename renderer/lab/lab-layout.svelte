@@ -7,22 +7,22 @@
   import { labWords } from './words.ts';
 
   /**
-   * The resizable layout of the lab screen: an optional pane at the left, the canvas with cards at its right, and the
-   * dock (terminals, logs and other tabs) at the bottom.
+   * The resizable layout of the lab screen: an optional pane at the left, the canvas, an optional side column at its
+   * right, and the dock (terminals, logs and other tabs) at the bottom.
    */
   interface Props {
     /** The leftmost column: a walkthrough or a challenge. */
     pane: Snippet | null;
     /** An optional row above the canvas. */
-    above: Snippet | null;
+    topRow: Snippet | null;
     canvas: Snippet;
-    /** The cards stacked at the right of the canvas: the incident or a run, and the side panel. */
-    cards: Snippet | null;
+    /** The panels stacked at the right of the canvas: the incident or a run, and the details of the selection. */
+    sideColumn: Snippet | null;
     dock: Snippet;
     /** Whether the dock is only as tall as its content, and so cannot be resized. */
-    isDockLow: boolean;
+    dockFitsContent: boolean;
   }
-  let { pane, above, canvas, cards, dock, isDockLow }: Props = $props();
+  let { pane, topRow, canvas, sideColumn, dock, dockFitsContent }: Props = $props();
 
   const words = labWords.lab;
   const lab = getLab();
@@ -31,25 +31,27 @@
   const isNarrow = $derived(windowWidth <= 1200);
 
   const maxColumnWidth = $derived(Math.max(340, windowWidth - 480));
-  // `lab.sizes` holds the sizes that the user has dragged: `steps` for the pane, and `side` for the cards.
+  // `lab.sizes` holds the sizes that the user has dragged. The pane's width is stored under the key `steps`.
   const paneWidth = $derived(Math.min(lab.sizes.steps ?? (isNarrow ? 328 : 384), maxColumnWidth));
-  const cardsWidth = $derived(Math.min(lab.sizes.side ?? (isNarrow ? 340 : 392), maxColumnWidth));
-  let rowsHeight = $state(0);
-  let aboveHeight = $state(0);
-  /**
-   * The dock's default height, which leaves half of the window to the canvas. With a pane open the dock is a little
-   * taller, because walkthroughs and challenges mostly ask the user to type.
-   */
+  const sideColumnWidth = $derived(Math.min(lab.sizes.side ?? (isNarrow ? 340 : 392), maxColumnWidth));
+  let layoutHeight = $state(0);
+  let topRowHeight = $state(0);
+  const dockBorderWidth = 1;
+  // With a pane open the dock gets more room, because walkthroughs and challenges mostly ask the user to type.
+  const canvasShareOfWindow = $derived(pane === null ? 0.5 : 0.44);
+  /** The dock's default height: what is left after the canvas has got its share of the window. */
   const defaultDockHeight = $derived(
-    Math.max(200, rowsHeight - aboveHeight - 1 - Math.ceil(windowHeight * (pane === null ? 0.5 : 0.44))),
+    Math.max(200, layoutHeight - topRowHeight - dockBorderWidth - Math.ceil(windowHeight * canvasShareOfWindow)),
   );
   const maxDockHeight = $derived(Math.max(120, windowHeight - 320));
   const dockHeight = $derived(Math.min(lab.sizes.dock ?? defaultDockHeight, maxDockHeight));
-  /** The CSS height of the dock's row. Of a hidden dock, only the tab bar remains. */
+  /** The CSS height of the dock's row. When the dock is hidden, only its tab bar remains. */
   const dockRowHeight = $derived.by(() => {
     if (!lab.sizes.dockShown) return '34px';
-    return isDockLow ? 'auto' : `${dockHeight}px`;
+    return dockFitsContent ? 'auto' : `${dockHeight}px`;
   });
+  /** Whether the side column reaches down to the bottom, beside the dock. */
+  const isSideColumnTall = $derived(lab.isDockMaximised || (!dockFitsContent && pane === null));
 </script>
 
 <div class="columns">
@@ -62,40 +64,40 @@
       size={paneWidth}
       min={320}
       max={maxColumnWidth}
-      onResize={(steps) => lab.resize({ steps })}
+      onResize={(width) => lab.resize({ steps: width })}
     />
   {/if}
   <div
     class="rows"
     class:maximised={lab.isDockMaximised}
-    class:tall={lab.isDockMaximised || (!isDockLow && pane === null)}
+    class:tall={isSideColumnTall}
     style:--dock={dockRowHeight}
-    bind:clientHeight={rowsHeight}
+    bind:clientHeight={layoutHeight}
   >
-    <div class="above" bind:clientHeight={aboveHeight}>{@render above?.()}</div>
+    <div class="above" bind:clientHeight={topRowHeight}>{@render topRow?.()}</div>
     {#if !lab.isDockMaximised}<div class="canvas">{@render canvas()}</div>{/if}
-    {#if cards !== null}
-      <div class="side" style:width="{cardsWidth}px">
+    {#if sideColumn !== null}
+      <div class="side" style:width="{sideColumnWidth}px">
         <Splitter
           axis="x"
           label={words.sideWidth}
-          size={cardsWidth}
+          size={sideColumnWidth}
           min={300}
           max={maxColumnWidth}
-          onResize={(side) => lab.resize({ side })}
+          onResize={(width) => lab.resize({ side: width })}
         />
-        <div class="cards">{@render cards()}</div>
+        <div class="cards">{@render sideColumn()}</div>
       </div>
     {/if}
     <div class="edge">
-      {#if !isDockLow && !lab.isDockMaximised}
+      {#if !dockFitsContent && !lab.isDockMaximised}
         <Splitter
           axis="y"
           label={words.dockHeight}
           size={dockHeight}
           min={80}
           max={maxDockHeight}
-          onResize={(dock) => lab.resize({ dock })}
+          onResize={(height) => lab.resize({ dock: height })}
         />
       {/if}
     </div>
@@ -151,7 +153,7 @@
   .dock {
     grid-area: 4 / 1 / auto / -1;
   }
-  /* The cards span the dock's row too, because above a terminal they would be too short. */
+  /* The side column spans the dock's row too, because above a terminal it would be too short. */
   .tall .side {
     grid-row-end: -1;
   }

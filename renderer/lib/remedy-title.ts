@@ -10,15 +10,15 @@ const needsConfirmation = (remedy: Extract<Remedy, { nodes: unknown }>): boolean
 
 /**
  * Whether an action runs without opening its dialog. All of these must hold:
- * - The remedy brings back an old primary (`backAs` is its new role).
+ * - The remedy brings back an old primary in a new role.
  * - The remedy has no settings.
  * - The action has a `force` parameter. Such an action refuses to erase writes unless forced, so running it is safe.
  */
 export const canRunWithoutDialog = (
-  { action, backAs, settings }: Extract<Remedy, { do: 'action' }>,
+  { action, backAs: newRole, settings }: Extract<Remedy, { do: 'action' }>,
   actions: readonly ActionInfo[],
 ): boolean =>
-  backAs !== undefined &&
+  newRole !== undefined &&
   settings === undefined &&
   actions.some(({ id, parameters }) => id === action && parameters.some(({ key }) => key === 'force'));
 
@@ -32,8 +32,9 @@ export function formatRemedyTitle(remedy: Remedy, actions: readonly ActionInfo[]
     case 'action': {
       const action = actions.find(({ id }) => id === remedy.action) ?? { title: remedy.action };
       const isForced = String(remedy.settings?.['force']) === 'true';
-      const { node = null, backAs } = remedy;
-      const title = node === null || backAs === undefined ? actionTitle(action, node) : bringBackTitle(node, backAs);
+      const { node = null, backAs: newRole } = remedy;
+      const bringsBackOldPrimary = node !== null && newRole !== undefined;
+      const title = bringsBackOldPrimary ? bringBackTitle(node, newRole) : actionTitle(action, node);
       return `${title}${isForced ? ' by force' : ''}${canRunWithoutDialog(remedy, actions) ? '' : '…'}`;
     }
     case 'type':

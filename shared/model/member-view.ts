@@ -10,23 +10,32 @@ export interface MemberView extends Observed {
    * a cluster by hand.
    */
   readonly node?: string;
-  /** As printed, usually with a port. */
+  /** The address as the product prints it, usually with a port. */
   readonly address: string;
-  /** As printed, e.g. `voter`, `stand-by`, `spare`. `PENDING` while it has none, and so does not count as a member. */
+  /**
+   * The role as the product prints it, e.g. `voter`, `stand-by`, `spare`. It is `PENDING` for an entry that has no role
+   * yet, and such an entry does not count as a member.
+   */
   readonly role: string;
-  /** As printed, e.g. `ONLINE`, `UNREACHABLE`. Null if the product only knows it after asking all members. */
+  /**
+   * The status as the product prints it, e.g. `ONLINE`, `UNREACHABLE`. Null if the product could only tell by querying
+   * all members.
+   */
   readonly status: string | null;
   /**
-   * The status is only bad because the product has not checked yet, e.g. right after all nodes were paused for a
-   * snapshot.
+   * Set if a bad `status` is out of date, because the product has not checked the member again yet. That happens right
+   * after all nodes were paused for a snapshot, for example.
    */
   readonly outdated?: true;
-  /** Its join has begun, but has not ended. */
+  /** Set while the member's join is in progress. */
   readonly joining?: true;
   /** The product's description of the status, e.g. LXD's `Fully operational`. Missing if there is none. */
   readonly message?: string;
-  /** Its location, by which the product spreads the votes, e.g. `rack-1`. Missing if the product has no such thing. */
+  /**
+   * The member's location, e.g. `rack-1`. The product spreads the votes over such locations. Missing if the product has
+   * no failure domains.
+   */
   readonly failureDomain?: string;
-  /** Further details, e.g. `Architecture`: `x86_64`. */
+  /** Further details, each with a label and a value, e.g. the architecture. */
   readonly facts?: readonly EntityFact[];
 }

@@ -27,7 +27,8 @@ export interface CaptureArguments {
 
 /**
  * Runs `quorate capture`: opens the outputs, starts the capture, writes its packets until it ends, and prints a
- * summary. The packets go as pcap to a file or a pipe, or as a list to stdout, or both.
+ * summary. There are two outputs: pcap goes to a file or a pipe, and a list of the packets goes to stdout. Either or
+ * both are used.
  * @returns the exit code: 1 if the capture failed or ended because the nodes are gone
  * @throws LabError 'input/*' | 'node/not-running' | 'engine/*' | 'image/*' | 'command/*'
  */
@@ -41,51 +42,60 @@ export async function runCaptureCommand(
   const { pcapTarget, shouldList } = chooseOutputs(cli, options);
   const request = { ...parsedRequest, nodes: [...(await resolveNodeArguments(cli, lab, parsedRequest.nodes))] };
   const stdout = createStreamOutput(cli.stdout, signal);
-  const onWait = () => printNote(cli, `Waiting for a reader of ${pcapTarget}.`);
+  const onWaitForReader = () => printNote(cli, `Waiting for a reader of ${pcapTarget}.`);
   const isPcapToFile = pcapTarget !== null && pcapTarget !== '-';
-  const openFile = isPcapToFile ? await prepareCaptureFile(pcapTarget, signal, onWait) : null;
-  const say = (line: string) => printNote(cli, line);
-  const session = await withSidecarBuildProgress(cli, () => cli.openCapture(lab, request, { signal, onNote: say }));
-  const stop = () => void session.stop();
+  const openFile = isPcapToFile ? await prepareCaptureFile(pcapTarget, signal, onWaitForReader) : null;
+  const printLine = (line: string) => printNote(cli, line);
+  const capture = await withSidecarBuildProgress(cli, () =>
+    cli.openCapture(lab, request, { signal, onNote: printLine }),
+  );
+  const stop = () => void capture.stop();
   signal.addEventListener('abort', stop);
   if (signal.aborted) stop();
-  let file: ByteOutput | null = null;
-  let succeeded = false;
+  let pcapOutput: ByteOutput | null = null;
+  let mayReplaceExistingFile = false;
   try {
-    file = (await openFile?.()) ?? (pcapTarget === '-' ? stdout : null);
-    say(`Capturing ${describeCaptureScope(request)}. Ctrl-C ends it.`);
-    const conversations = await writePackets(session, { file, list: shouldList ? stdout : null, isJson: cli.json });
-    const ending = await session.stop();
-    // The reason `gone` means that the nodes have disappeared. If that happens before the first packet, the empty
-    // capture must not replace an existing file.
-    succeeded = ending.reason !== 'failed' && (ending.reason !== 'gone' || session.packets > 0);
-    if (!cli.json && conversations.length > 0) say(['', ...formatConversations(conversations), ''].join('\n'));
-    const summary = `Captured ${formatPacketCount(session.packets)} (${formatByteSize(session.bytes)}).`;
-    say([ending.text, summary, describeDroppedPackets(ending) ?? 'None were dropped.'].join(' '));
-    return ending.reason === 'failed' || ending.reason === 'gone' ? 1 : 0;
+    pcapOutput = (await openFile?.()) ?? (pcapTarget === '-' ? stdout : null);
+    printLine(`Capturing ${describeCaptureScope(request)}. Ctrl-C ends it.`);
+    const conversations = await writePackets(capture, {
+      file: pcapOutput,
+      list: shouldList ? stdout : null,
+      isJson: cli.json,
+    });
+    const ending = await capture.stop();
+    const hasFailed = ending.reason === 'failed';
+    const areNodesGone = ending.reason === 'gone';
+    // If the nodes disappear before the first packet, the empty capture must not replace an existing file.
+    mayReplaceExistingFile = !hasFailed && (!areNodesGone || capture.packets > 0);
+    if (!cli.json && conversations.length > 0) printLine(['', ...formatConversations(conversations), ''].join('\n'));
+    const summary = `Captured ${formatPacketCount(capture.packets)} (${formatByteSize(capture.bytes)}).`;
+    printLine([ending.text, summary, describeDroppedPackets(ending) ?? 'None were dropped.'].join(' '));
+    return hasFailed || areNodesGone ? 1 : 0;
   } finally {
-    await session.stop();
-    const savedPath = (await file?.close(succeeded)) ?? null;
-    // An existing file is only replaced on success. Until then, the packets go to a `.part` file beside it.
-    if (savedPath?.endsWith('.part') === true && !succeeded)
-      say(`${pcapTarget} is unchanged. What was captured is in ${savedPath}.`);
+    await capture.stop();
+    const savedPath = (await pcapOutput?.close(mayReplaceExistingFile)) ?? null;
+    // Until an existing file is replaced, the packets go to a `.part` file beside it.
+    if (savedPath?.endsWith('.part') === true && !mayReplaceExistingFile)
+      printLine(`${pcapTarget} is unchanged. What was captured is in ${savedPath}.`);
   }
 }
 
 /**
  * Decides where the packets go.
- * @returns in `pcapTarget` a path, `-` for stdout, or null for no pcap; in `shouldList` whether the packets are listed
- *   on stdout
  * @throws LabError 'input/invalid'
  */
 function chooseOutputs(
   cli: CliContext,
-  { write, list }: CaptureOptions,
-): { pcapTarget: string | null; shouldList: boolean } {
-  const isListRequested = list === true || cli.json;
+  { write: outputPath, list: hasListOption }: CaptureOptions,
+): {
+  /** A path, `-` for stdout, or null for no pcap. */
+  pcapTarget: string | null;
+  shouldList: boolean;
+} {
+  const isListRequested = hasListOption === true || cli.json;
   const canStdoutTakePcap = !isListRequested && !cli.stdout.isTTY;
   const defaultTarget = canStdoutTakePcap ? '-' : null;
-  const pcapTarget = write === '/dev/stdout' ? '-' : (write ?? defaultTarget);
+  const pcapTarget = outputPath === '/dev/stdout' ? '-' : (outputPath ?? defaultTarget);
   if (pcapTarget === '-' && !canStdoutTakePcap) {
     const message = isListRequested
       ? 'A list and pcap cannot both go to stdout.'
@@ -96,27 +106,27 @@ function chooseOutputs(
 }
 
 /**
- * Writes the packets to the pcap `file` and to the `list` until the capture ends, or until a write returns false
- * because its reader is gone. Returns the traffic totals per conversation (sender, receiver and service), which are
- * only counted if there is a list.
+ * Writes the packets to the outputs until the capture ends, or until a write returns false because its reader is gone.
+ * Returns the traffic totals per conversation (sender, receiver and service), which are only counted if the packets are
+ * listed.
  */
 async function writePackets(
-  session: Capture,
+  capture: Capture,
   {
-    file,
-    list,
+    file: pcapOutput,
+    list: listOutput,
     isJson,
   }: { readonly file: ByteOutput | null; readonly list: ByteOutput | null; readonly isJson: boolean },
 ): Promise<readonly CaptureConversation[]> {
-  const decoder = new PacketDecoder(session.facts);
-  if ((await file?.write(buildPcapHeader())) === false) return [];
-  for await (const batch of session.batches()) {
-    if ((await file?.write(buildPcapRecords(batch))) === false) break;
-    if (list === null) continue;
+  const decoder = new PacketDecoder(capture.facts);
+  if ((await pcapOutput?.write(buildPcapHeader())) === false) return [];
+  for await (const batch of capture.batches()) {
+    if ((await pcapOutput?.write(buildPcapRecords(batch))) === false) break;
+    if (listOutput === null) continue;
     const lines = batch
       .map((packet) => decoder.push(packet).row)
       .map((row) => (isJson ? formatJsonOutput('packet', row) : formatPacket(row)));
-    if (!(await list.write(Buffer.from(escapeControlCharacters(`${lines.join('\n')}\n`))))) break;
+    if (!(await listOutput.write(Buffer.from(escapeControlCharacters(`${lines.join('\n')}\n`))))) break;
   }
   return decoder.conversations;
 }

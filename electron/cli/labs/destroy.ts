@@ -18,8 +18,8 @@ export interface DestroyOptions {
 }
 
 /**
- * Runs `quorate destroy`: destroys labs in parallel, and prints a receipt for each. On a terminal it first says what
- * will be removed, and asks for confirmation.
+ * Runs `quorate destroy`: destroys labs in parallel, and prints a receipt for each, which lists what was removed and
+ * what remained. On a terminal it first says what will be removed, and asks for confirmation.
  * @throws LabError 'input/unknown' before anything was removed; the error of the first run that failed
  */
 export async function runDestroyCommand(
@@ -39,7 +39,7 @@ export async function runDestroyCommand(
     snapshotCount === 0 ? '' : ` and ${snapshotCount} ${snapshotCount === 1 ? 'snapshot' : 'snapshots'}`;
   const question = `Destroy ${selectedLabs.map(describeLab).join(', ')}${snapshotsSuffix}? All data in them is deleted.`;
   await requireConsent(cli, options, question, 'Nothing was destroyed.');
-  const results = await Promise.allSettled(selectedLabs.map((lab) => destroyOne(cli, lab.name, keepSnapshots)));
+  const results = await Promise.allSettled(selectedLabs.map((lab) => destroySingleLab(cli, lab.name, keepSnapshots)));
   const receipts = results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
   printResult(cli, 'destroy', receipts, () => receipts.flatMap(({ lab, receipt }) => formatReceipt(lab, receipt)));
   for (const result of results) if (result.status === 'rejected') throw result.reason;
@@ -60,7 +60,8 @@ function selectLabs(
   names: readonly string[],
   { all, mine }: DestroyOptions,
 ): readonly LabSummary[] {
-  if ([names.length > 0, all, mine].filter(Boolean).length > 1)
+  const selectorCount = [names.length > 0, all, mine].filter(Boolean).length;
+  if (selectorCount > 1)
     throw new LabError('input/invalid', 'Use only one of these: lab names, --mine or --all.', { field: 'lab' });
   if (all) return labs;
   // `--mine` skips a lab without a known owner, since it could belong to anybody.
@@ -82,7 +83,7 @@ async function countSnapshots(cli: CliContext, labs: readonly LabSummary[]): Pro
   return snapshots.filter(({ lab }) => labs.some(({ name }) => name === lab)).length;
 }
 
-async function destroyOne(
+async function destroySingleLab(
   cli: CliContext,
   lab: string,
   keepSnapshots: boolean,
@@ -98,7 +99,6 @@ function describeLab(lab: LabSummary): string {
   return `${lab.name} (${lab.nodes.length} ${plural(lab.nodes.length, 'node', 'nodes')}${ownerSuffix})`;
 }
 
-/** Formats the receipt of a destroy, which lists the objects that were removed and those that remained. */
 function formatReceipt(lab: string, receipt: RemovalReceipt | null): string[] {
   if (!receipt) return [`${lab}: destroyed`];
   const seconds = (receipt.ms / 1000).toFixed(1);

@@ -7,17 +7,17 @@ import type { NodeAccess } from '../../engines/node-access.ts';
 const pollIntervalMs = 4000;
 const firstPollDelayMs = 500;
 /**
- * The number of concurrent measurements. An engine needs a second or two for each, and a low number leaves it time for
- * other requests.
+ * The number of concurrent measurements. An engine needs a second or two for each, and a low number leaves the engine
+ * time for other requests.
  */
 const concurrency = 3;
 
 /** Measures the processor and memory usage of running nodes every few seconds, until it is closed. */
 export class UsagePoll {
-  readonly #usage = new Map<string, NodeUsage>();
+  readonly #usageByNodeId = new Map<string, NodeUsage>();
   #runningNodeIds: readonly string[] = [];
   #timer: NodeJS.Timeout | null = null;
-  #closed = false;
+  #isClosed = false;
 
   constructor(
     private readonly options: {
@@ -32,7 +32,7 @@ export class UsagePoll {
 
   /** The latest usage, by the engine's id of the node. */
   get usage(): ReadonlyMap<string, NodeUsage> {
-    return this.#usage;
+    return this.#usageByNodeId;
   }
 
   /** Sets the lab's current nodes. Only those that are running are measured. */
@@ -41,17 +41,17 @@ export class UsagePoll {
   }
 
   close(): void {
-    this.#closed = true;
+    this.#isClosed = true;
     if (this.#timer !== null) clearTimeout(this.#timer);
   }
 
   async #measureAll(): Promise<void> {
     const queue = [...this.#runningNodeIds];
     const worker = async () => {
-      for (let id = queue.shift(); id !== undefined && !this.#closed; id = queue.shift()) await this.#measure(id);
+      for (let id = queue.shift(); id !== undefined && !this.#isClosed; id = queue.shift()) await this.#measure(id);
     };
     await Promise.all(Array.from({ length: concurrency }, worker));
-    if (this.#closed) return;
+    if (this.#isClosed) return;
     this.options.onChange();
     this.#timer = setTimeout(() => void this.#measureAll(), pollIntervalMs);
     this.#timer.unref();
@@ -60,11 +60,11 @@ export class UsagePoll {
   async #measure(id: string): Promise<void> {
     try {
       const { cpuPercent, memoryMiB } = await this.options.engine.stats(id);
-      this.#usage.set(id, { cpuPercent, memoryMiB, observedAt: this.options.now() });
+      this.#usageByNodeId.set(id, { cpuPercent, memoryMiB, observedAt: this.options.now() });
     } catch (error) {
-      // The node has just stopped.
+      // A LabError means that the node cannot be measured, e.g. because it has just stopped.
       if (!(error instanceof LabError)) throw error;
-      this.#usage.delete(id);
+      this.#usageByNodeId.delete(id);
     }
   }
 }

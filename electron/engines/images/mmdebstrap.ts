@@ -10,11 +10,11 @@ import { bootstrapFolder, slimConfigFiles, waitForBootstrapProcess } from './boo
  * Debian's archive keyring, which Ubuntu's apt does not trust by default. Passing it saves mmdebstrap from searching
  * for the keys with gpg.
  */
-const keyring = '/usr/share/keyrings/debian-archive-keyring.gpg';
+const keyringPath = '/usr/share/keyrings/debian-archive-keyring.gpg';
 
 /**
- * Paths that are left out of the image: devices, which only root can unpack; copies of this machine's files;
- * documentation and translations.
+ * Paths that are left out of the image: device files, which only root can unpack; the host name and DNS settings that
+ * were copied from this machine; and documentation and translations.
  */
 const excludedPattern = /^\.\/(dev\/.|etc\/(hostname|resolv\.conf)$|usr\/share\/(man|info|locale)\/.)/;
 
@@ -25,19 +25,19 @@ const excludedPattern = /^\.\/(dev\/.|etc\/(hostname|resolv\.conf)$|usr\/share\/
 export const buildMmdebstrapArgs = (suite: string): readonly string[] => [
   ...['--variant=minbase', '--format=tar', '--dpkgopt=force-unsafe-io'],
   `--mode=${process.getuid?.() === 0 ? 'root' : 'unshare'}`,
-  ...(existsSync(keyring) ? [`--keyring=${keyring}`, '--skip=check/signed-by'] : []),
+  ...(existsSync(keyringPath) ? [`--keyring=${keyringPath}`, '--skip=check/signed-by'] : []),
   suite,
 ];
 
 /**
- * Bootstraps a minimal Debian with mmdebstrap (0.8 or later), and passes its tar to `use`. Without root, mmdebstrap
- * works in a user namespace. It removes its temporary tree itself, even if this process is killed.
- * @param suite `trixie`, `bookworm`
- * @throws LabError 'image/unavailable' with the last lines of its output; 'cancelled'
+ * Bootstraps a minimal Debian with mmdebstrap (0.8 or later), and passes the resulting tar to `consumeTar`. Without
+ * root, mmdebstrap works in a user namespace. It removes its temporary tree itself, even if this process is killed.
+ * @param suite the Debian release, e.g. `trixie` or `bookworm`
+ * @throws LabError 'image/unavailable' with the last lines of mmdebstrap's output; 'cancelled'
  */
 export async function mmdebstrap(
   suite: string,
-  use: (tar: Readable) => Promise<void>,
+  consumeTar: (tar: Readable) => Promise<void>,
   onLine: (line: string) => void,
   signal: AbortSignal,
 ): Promise<void> {
@@ -59,21 +59,22 @@ export async function mmdebstrap(
   try {
     await waitForBootstrapProcess(child, { name: 'mmdebstrap', output: [child.stderr], onLine, signal, stop });
   } catch (error) {
-    // Only an error about user namespaces gets a fix.
-    if (!(error instanceof LabError) || !/unshare|newuidmap|sub[ug]id/.test(extractErrorLines(error))) throw error;
+    if (!(error instanceof LabError)) throw error;
+    const isUserNamespaceError = /unshare|newuidmap|sub[ug]id/.test(extractErrorLines(error));
+    if (!isUserNamespaceError) throw error;
     const fix =
       'It needs user namespaces: `sudo apt-get install uidmap`, and a range for your user in /etc/subuid and /etc/subgid';
     throw new LabError(error.code, error.message, { cause: error, detail: error.detail ?? '', fix });
   }
-  await use(await slimBaseTar(Readable.from(tarChunks)));
+  await consumeTar(await slimBaseTar(Readable.from(tarChunks)));
 }
 
 /** Returns mmdebstrap's errors and warnings: the lines that start with `E: ` or `W: `. */
 const extractErrorLines = ({ detail = '' }: LabError) => (detail.match(/^[EW]: .*/gm) ?? []).join('\n');
 
 /**
- * Filters mmdebstrap's tar into a slim base image, and adds the slim configuration files. mmdebstrap's own options and
- * hooks for this differ between its versions.
+ * Filters mmdebstrap's tar into a slim base image, and adds the configuration files that keep it slim
+ * (`slimConfigFiles`). mmdebstrap could do this itself, but its options and hooks differ between versions.
  */
 export async function slimBaseTar(tar: Readable): Promise<Readable> {
   const slimTar = pack();
@@ -81,11 +82,12 @@ export async function slimBaseTar(tar: Readable): Promise<Readable> {
   for await (const entry of tar.pipe(extract())) {
     const { name, type } = entry.header;
     const content = await buffer(entry);
-    const isReplaced = name.slice('./'.length) in slimConfigFiles;
+    const isReplacedByConfigFile = name.slice('./'.length) in slimConfigFiles;
     // Everything in /usr/share/doc except the copyright files.
     const isDocumentation =
       /^\.\/usr\/share\/doc\/(?!.*\/copyright$)/.test(name) && (type === 'file' || type === 'link');
-    if (!isReplaced && !isDocumentation && !excludedPattern.test(name)) slimTar.entry(entry.header, content);
+    if (!isReplacedByConfigFile && !isDocumentation && !excludedPattern.test(name))
+      slimTar.entry(entry.header, content);
   }
   for (const [path, { text, mode }] of Object.entries(slimConfigFiles))
     slimTar.entry({ name: `./${path}`, mode }, text);

@@ -23,15 +23,14 @@ const buildSnapshotLabels = ({ lab, name }: SnapshotId) => ({
 });
 
 /**
- * Implements snapshots on Incus. Incus's own snapshots are not used, because they are removed with the node. A snapshot
- * consists of copies and of records, which are Incus profiles that hold metadata (`facts`):
- * - One record of kind `snapshot`, with Quorate's description of the snapshot as its `text`.
- * - For each node, a record of kind `saved`, a copy of the instance that never runs, and a copy of each volume. The
- *   copies stay on the node's host. The record's `of` is the id of the original node. The copied instance has the
- *   record as its profile, so the record's `isUsed` shows that this copy exists.
- * - While the snapshot is being taken or restored, a record of kind `note`, whose `work` names that operation.
+ * Implements snapshots on Incus. Incus's own snapshots are not used, because they are removed with the node. Metadata
+ * is stored in records, which are Incus profiles with key-value `facts`. A snapshot consists of:
+ * - One record of kind `snapshot`, with Quorate's description of the snapshot.
+ * - For each node: a copy of its instance, a copy of each volume, and a record of kind `saved`. The copies stay on the
+ *   node's host, and the copied instance never runs.
+ * - While the snapshot is being taken or restored, a record of kind `note`, which names that operation.
  *
- * The records reuse the names that Docker's snapshots give their volumes.
+ * Records are named like the volumes of Docker's snapshots, hence the functions `get…VolumeName`.
  */
 export class ClusterSnapshots {
   constructor(
@@ -44,8 +43,8 @@ export class ClusterSnapshots {
    * Begins a snapshot by creating its record.
    * @throws LabError 'engine/conflict' if the lab already has a snapshot with that name
    */
-  async begin(snapshot: SnapshotId, text: string): Promise<void> {
-    const facts = { text, createdAt: String(Date.now()) };
+  async begin(snapshot: SnapshotId, description: string): Promise<void> {
+    const facts = { text: description, createdAt: String(Date.now()) };
     await createRecord(this.api, {
       name: getRecordVolumeName(snapshot),
       kind: 'snapshot',
@@ -56,26 +55,28 @@ export class ClusterSnapshots {
 
   /** Saves the volumes of a node, then its disk. */
   async save(id: string, snapshot: SnapshotId, signal: AbortSignal): Promise<void> {
-    const node = await findRecord(this.api, getInstanceName(id));
-    if (node === null) throw new LabError('engine/not-found', 'There is no such node.');
-    const { host = '', image = '' } = node.facts;
-    const nodeName = node.labels[labelKeys.node] ?? '';
-    const volumes = JSON.parse(node.labels[labelKeys.volumes] ?? '[]') as readonly string[];
+    const nodeRecord = await findRecord(this.api, getInstanceName(id));
+    if (nodeRecord === null) throw new LabError('engine/not-found', 'There is no such node.');
+    const { host = '', image = '' } = nodeRecord.facts;
+    const isVm = isMachineId(id);
+    const nodeName = nodeRecord.labels[labelKeys.node] ?? '';
+    const volumes = JSON.parse(nodeRecord.labels[labelKeys.volumes] ?? '[]') as readonly string[];
     for (const volume of volumes) {
       const labels = { ...buildSnapshotLabels(snapshot), [labelKeys.node]: nodeName, [labelKeys.copyOf]: volume };
       await this.volumes.copy(
-        { from: volume, to: getSavedVolumeName(volume, snapshot), host, isDisk: isMachineId(id) },
+        { from: volume, to: getSavedVolumeName(volume, snapshot), host, isDisk: isVm },
         labels,
         signal,
       );
     }
-    const savedName = getSavedVolumeName(node.name, snapshot);
+    const savedName = getSavedVolumeName(nodeRecord.name, snapshot);
     const labels = { ...buildSnapshotLabels(snapshot), [labelKeys.node]: nodeName };
+    // `of` is the id of the original node.
     await createRecord(this.api, { name: savedName, kind: 'saved', facts: { host, image, of: id }, labels });
     // The copy gets neither the node's networks nor its volumes: a device of the type `none` disables the inherited
     // device with that name.
-    const volumeDeviceNames = isMachineId(id) ? volumes.map((_name, index) => getVolumeDeviceName(index)) : volumes;
-    const disabledDevices = [...Object.keys(readAddresses(node.labels)), ...volumeDeviceNames].map((device) => [
+    const volumeDeviceNames = isVm ? volumes.map((_name, index) => getVolumeDeviceName(index)) : volumes;
+    const disabledDevices = [...Object.keys(readAddresses(nodeRecord.labels)), ...volumeDeviceNames].map((device) => [
       device,
       { type: 'none' },
     ]);
@@ -86,21 +87,19 @@ export class ClusterSnapshots {
       purpose: `save the disk of ${nodeName}`,
       body: {
         name: getSavedInstanceName(savedName),
-        type: getInstanceType(isMachineId(id)),
+        type: getInstanceType(isVm),
         profiles: [savedName],
         devices: Object.fromEntries(disabledDevices),
         // Use minimal limits, because project quotas also count instances that never run.
-        config: { 'limits.memory': '1MiB', ...(isMachineId(id) ? {} : { 'limits.processes': '1' }) },
-        source: { type: 'copy', source: node.name, instance_only: true, allow_inconsistent: true },
+        config: { 'limits.memory': '1MiB', ...(isVm ? {} : { 'limits.processes': '1' }) },
+        source: { type: 'copy', source: nodeRecord.name, instance_only: true, allow_inconsistent: true },
       },
       timeout: copyTimeoutMs,
       signal,
     });
   }
 
-  /**
-   * Lists the snapshots of one lab or all labs by grouping their records. A node counts as saved once its copy exists.
-   */
+  /** Lists the snapshots of one lab or all labs by grouping their records. */
   async list(lab?: string): Promise<readonly FoundSnapshot[]> {
     const snapshotRecords = (await listRecords(this.api)).filter(
       ({ labels }) =>
@@ -113,11 +112,13 @@ export class ClusterSnapshots {
     return Promise.all(
       [...snapshotIds.values()].map(async (id): Promise<FoundSnapshot> => {
         const records = snapshotRecords.filter((record) => belongsToSnapshot(record, id));
+        // A copied instance has its record as its profile, so a record that is in use proves that the copy exists.
         const savedNodeRecords = records.filter(({ kind, isUsed }) => kind === 'saved' && isUsed);
         const operation = records.find(({ kind }) => kind === 'note')?.facts['work'];
+        const description = records.find(({ kind }) => kind === 'snapshot')?.facts['text'] ?? null;
         return {
           ...id,
-          record: records.find(({ kind }) => kind === 'snapshot')?.facts['text'] ?? null,
+          record: description,
           saved: await Promise.all(
             savedNodeRecords.map(async (record) => ({
               node: record.labels[labelKeys.node] ?? '',
@@ -133,7 +134,7 @@ export class ClusterSnapshots {
   /** Removes a snapshot. Its own record goes last, so that an interrupted removal can be repeated. */
   async remove(snapshot: SnapshotId): Promise<void> {
     const records = (await listRecords(this.api)).filter((record) => belongsToSnapshot(record, snapshot));
-    for (const record of records.filter(({ kind }) => kind === 'saved')) await this.#removeSaved(record);
+    for (const record of records.filter(({ kind }) => kind === 'saved')) await this.#removeSavedNode(record);
     const volumes = (await this.volumes.list()).filter(
       ({ labels }) => labels[labelKeys.snapshotOf] === snapshot.lab && labels[labelKeys.snapshot] === snapshot.name,
     );
@@ -150,15 +151,17 @@ export class ClusterSnapshots {
     await createRecord(this.api, { name, kind: 'note', facts: { work: operation }, labels });
   }
 
-  async #removeSaved({ name, facts, labels, isUsed }: IncusRecord): Promise<void> {
+  async #removeSavedNode({ name, facts, labels, isUsed }: IncusRecord): Promise<void> {
     const instanceName = getSavedInstanceName(name);
-    const what = `remove the saved disk of ${labels[labelKeys.node]}`;
+    const purpose = `remove the saved disk of ${labels[labelKeys.node]}`;
     if (isUsed) {
       const instance = await findInstance(this.api, instanceName);
       // Incus reports this status for an instance whose host is offline.
       if (instance?.status === 'Error')
         throw createHostOfflineError(facts['host'] ?? '', `the saved disk of ${labels[labelKeys.node]}`);
-      await ignoreMissing(this.api.operation({ method: 'DELETE', path: `/instances/${instanceName}`, purpose: what }));
+      await ignoreMissing(
+        this.api.operation({ method: 'DELETE', path: `/instances/${instanceName}`, purpose: purpose }),
+      );
     }
     await removeRecord(this.api, name);
   }
@@ -169,12 +172,12 @@ export class ClusterSnapshots {
    */
   async #measureBytes({ name, facts }: IncusRecord): Promise<number> {
     const path = `/instances/${getSavedInstanceName(name)}/state`;
-    const what = 'measure a saved disk';
+    const purpose = 'measure a saved disk';
     const state = await this.api
       .json<{ readonly disk: Readonly<Record<string, { readonly usage: number }>> | null }>({
         method: 'GET',
         path,
-        purpose: what,
+        purpose: purpose,
       })
       .catch(() => null);
     const usage = state?.disk?.['root']?.usage ?? 0;

@@ -1,6 +1,8 @@
 import type { DrillFault } from '../../../shared/model/drill.ts';
 import { formatCountWithNoun, formatRoughDuration } from '../../lib/format.ts';
 
+const verbByFault = { kill: 'kill', pause: 'pause', cut: 'disconnect', process: 'kill the database server' };
+
 /** The texts of the Test sheet, the dialog that starts drills, proofs and experiments. */
 export const testWords = {
   test: {
@@ -36,12 +38,11 @@ export const testWords = {
     drill: {
       fault: 'Fault',
       node: 'Node',
-      palette: (fault: DrillFault, database: string) =>
-        `Drill on the ${database} leader: ${{ kill: 'kill', pause: 'pause', cut: 'disconnect', process: 'kill the database server' }[fault]}…`,
+      palette: (fault: DrillFault, database: string) => `Drill on the ${database} leader: ${verbByFault[fault]}…`,
       also: 'measure the failover',
-      steps: (database: string, does: string) => [
+      steps: (database: string, faultSentence: string) => [
         `A client writes to ${database}.`,
-        `${does}.`,
+        `${faultSentence}.`,
         'Wait until writes work again and the roles are stable.',
         'Check that every acknowledged write is still there.',
       ],
@@ -65,7 +66,7 @@ export const testWords = {
       source: 'Schedule',
       seed: 'Random faults',
       seedField: 'Seed',
-      badSeed: (most: number) => `A seed is a whole number from 0 to ${String(most)}.`,
+      badSeed: (maxSeed: number) => `A seed is a whole number from 0 to ${String(maxSeed)}.`,
       draw: 'New seed',
       file: 'From a file',
       choose: 'Choose file…',
@@ -75,7 +76,7 @@ export const testWords = {
       afterwards:
         'Its faults are ended, and its nodes are started again. The leader may be a different node afterwards.',
       data: 'Only the rows of the test clients are erased.',
-      mistakes: (number: number) => `This experiment has ${formatCountWithNoun(number, 'mistake')}`,
+      mistakes: (count: number) => `This experiment has ${formatCountWithNoun(count, 'mistake')}`,
       force: 'Allow it to erase your own data',
       forceNote: "A step can replace one node's data with another's.",
       go: 'Run the experiment',

@@ -6,16 +6,22 @@ import { nodePathShape, sentenceShape, userKey } from './common-keys.ts';
 import type { FileData, FileRecovery, FileUpgrade } from './recipe-file.ts';
 import { stepListShape } from './step-keys.ts';
 
-/** The schema of the key `upgrade` in `recipe.yaml`: how a running node is upgraded to the product's next release. */
+/**
+ * The schema of the key `upgrade` in `recipe.yaml`: how a running node is upgraded to the product's next release. Each
+ * key is declared as `required(shape, help)` or `optional(shape, default, help)`.
+ */
 export const upgradeShape: YamlShape<FileUpgrade> = section('`upgrade`', {
-  from: required(lineShape(20), 'The older release, given as the prefix of `version` in the status line, e.g. `3.4`.'),
-  to: required(lineShape(20), 'The newer release, given in the same way as `from`.'),
+  from: required(
+    lineShape(/* maxLength */ 20),
+    'The older release, given as the prefix of `version` in the status line, e.g. `3.4`.',
+  ),
+  to: required(lineShape(/* maxLength */ 20), 'The newer release, given in the same way as `from`.'),
   install: required(
     scriptShape,
     'Installs the newer version, without a restart. It also runs on a node that joins an upgraded lab.',
   ),
   steps: required(
-    stepListShape(1),
+    stepListShape(/* minSteps */ 1),
     'The steps that run after `install` and restart the servers. On a primary they must perform a switchover first. They must be safe to repeat.',
   ),
   leaderLast: optional(
@@ -25,7 +31,7 @@ export const upgradeShape: YamlShape<FileUpgrade> = section('`upgrade`', {
   ),
 });
 
-const log = section('`log`', {
+const recoveryLogShape = section('`log`', {
   folder: required(
     nodePathShape,
     'The folder with the log of the main database. Quorate copies its files from each lost node to the survivor.',
@@ -39,11 +45,11 @@ const log = section('`log`', {
 /** The schema of the key `recoverQuorum` in `recipe.yaml`: how one surviving node forms a cluster again. */
 export const recoveryShape: YamlShape<FileRecovery> = section('`recoverQuorum`', {
   steps: required(
-    stepListShape(1),
+    stepListShape(/* minSteps */ 1),
     'The steps that turn the surviving node into a single-node cluster. They must be safe to repeat.',
   ),
   log: optional(
-    log,
+    recoveryLogShape,
     null,
     'How to read the log of the main database, if that is of the kind `majority`. Without this key, Quorate cannot tell which writes would be lost, so the action needs `force`.',
   ),

@@ -10,9 +10,8 @@ import type { YamlPath } from '../../../lib/files/shape/tree.ts';
 /**
  * Checks the `tests` of a `recipe.yaml` against the rest of the recipe, and returns them with their setting values
  * converted from text to the declared types. A test deploys a lab with the settings under `set`, and then runs either a
- * script (`run`) or an action (`do`, with the settings under `with`).
- * `findings.refuse(path, [message, fix])` adds a validation error. `findings.wasRead(path)` is false for a value that
- * could not be parsed, and which therefore cannot be checked against.
+ * script (`run`) or an action (`do`, with the settings under `with`). Errors go to `findings`, each with its YAML path,
+ * a message and a fix.
  */
 export function validateTests(recipe: RecipeFile, findings: ValidationFindings): readonly FileTest[] {
   const { tests } = recipe;
@@ -37,20 +36,20 @@ export function validateTests(recipe: RecipeFile, findings: ValidationFindings):
         '`with` has the settings of an action, but there is no `do`.',
         'For settings of the lab, use `set`.',
       ]);
-    for (const key of ['do', 'repair'] as const)
-      createReferenceChecker(recipe, findings)(pathOf(key), test[key], 'action');
+    const checkReference = createReferenceChecker(recipe, findings);
+    for (const key of ['do', 'repair'] as const) checkReference(pathOf(key), test[key], 'action');
     return {
       ...test,
-      // There is no action id, because the settings under `set` are those of the recipe.
-      set: convertSettingValues(recipe, null, test.set, pathOf('set'), findings),
+      set: convertSettingValues(recipe, /* actionId */ null, test.set, pathOf('set'), findings),
       with: test.do === null ? {} : convertSettingValues(recipe, test.do, test.with, pathOf('with'), findings),
     };
   });
 }
 
 /**
- * Checks that the lab size of a test or trouble is within the recipe's limits, and larger than the number of nodes that
- * it is expected to be able to lose.
+ * Checks that the lab size of a test or trouble is within the recipe's limits. If `expect` is a number, it says how
+ * many nodes the lab can lose, so the lab must be larger than that. A value that could not be parsed is not checked
+ * against.
  */
 export function checkTestLabSize(
   { nodes }: RecipeFile,
@@ -59,7 +58,8 @@ export function checkTestLabSize(
   findings: ValidationFindings,
 ): void {
   const size = test.nodes ?? nodes.default;
-  if (test.nodes !== null && (size > nodes.max || size < nodes.min) && findings.wasRead(['nodes', 'max']))
+  const isOutsideLimits = size > nodes.max || size < nodes.min;
+  if (test.nodes !== null && isOutsideLimits && findings.wasRead(['nodes', 'max']))
     findings.refuse(pathOf('nodes'), [
       `A lab has ${nodes.min} to ${nodes.max} nodes.`,
       'Change it, or `nodes` of the recipe.',
@@ -82,29 +82,29 @@ export function convertSettingValues(
   path: YamlPath,
   findings: ValidationFindings,
 ): FileTest['set'] {
-  const parameters = actionId === null ? recipe.settings : recipe.actions.find(({ id }) => id === actionId)?.settings;
+  const declarations = actionId === null ? recipe.settings : recipe.actions.find(({ id }) => id === actionId)?.settings;
   // The action is unknown, which the caller reports.
-  if (parameters === undefined) return {};
-  const declared = { path: actionId === null ? ['settings'] : ['actions', actionId, 'settings'], parameters };
-  const keys = declared.parameters.map(({ key }) => key);
+  if (declarations === undefined) return {};
+  const declarationsPath = actionId === null ? ['settings'] : ['actions', actionId, 'settings'];
+  const declaredKeys = declarations.map(({ key }) => key);
   const entries = Object.entries(values).flatMap(([key, text]): [string, Setting][] => {
     // A declaration that has errors of its own cannot validate a value.
-    const isDeclarationValid = ['type', 'min', 'max', 'choices'].every((part) =>
-      findings.wasRead([...declared.path, key, part]),
+    const isDeclarationValid = ['type', 'min', 'max', 'choices'].every((field) =>
+      findings.wasRead([...declarationsPath, key, field]),
     );
     if (!isDeclarationValid) return [];
-    const parameter = declared.parameters.find((one) => one.key === key);
-    if (parameter === undefined) {
+    const declaration = declarations.find((candidate) => candidate.key === key);
+    if (declaration === undefined) {
       const fix =
-        keys.length === 0
-          ? `Add it under \`${declared.path.join('.')}\`.`
-          : suggestKnownWord(key, keys, 'The settings');
+        declaredKeys.length === 0
+          ? `Add it under \`${declarationsPath.join('.')}\`.`
+          : suggestKnownWord(key, declaredKeys, 'The settings');
       findings.refuse([...path, key], [`There is no setting "${sanitiseInput(key)}".`, fix]);
       return [];
     }
-    const setting = parseSettingValue(String(text), parameter);
-    if ('value' in setting) return [[key, setting.value]];
-    findings.refuse([...path, key], [`\`${key}\` ${setting.reason}.`, setting.fix]);
+    const parseResult = parseSettingValue(String(text), declaration);
+    if ('value' in parseResult) return [[key, parseResult.value]];
+    findings.refuse([...path, key], [`\`${key}\` ${parseResult.reason}.`, parseResult.fix]);
     return [];
   });
   return Object.fromEntries(entries);

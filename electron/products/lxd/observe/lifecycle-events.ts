@@ -2,12 +2,12 @@ import { WebSocket } from 'ws';
 import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
 import { nodeTimers } from '../../../lib/node-timers.ts';
 
-/** The timeout for opening the connection, and the delay before reconnecting. */
-const timingMs = { connect: 5000, retry: 2000 };
+const connectTimeoutMs = 5000;
+const reconnectDelayMs = 2000;
 
 export interface LifecycleOptions {
   readonly sockets: NodeSockets;
-  /** Path of the daemon's unix socket. */
+  /** The path of the daemon's Unix socket. */
   readonly socket: string;
   /**
    * Called with the action of each event, e.g. `instance-created`, and with null when the stream opens, because events
@@ -20,50 +20,51 @@ export interface LifecycleOptions {
 
 /**
  * Subscribes to the lifecycle events of one LXD or Incus daemon over a WebSocket. They include the events of the other
- * members. It reconnects until it is stopped with `follow(false)`.
+ * cluster members. It reconnects until it is stopped with `setFollowing(false)`.
  */
 export class LifecycleEvents {
-  #socket: WebSocket | null = null;
+  #webSocket: WebSocket | null = null;
   #isFollowing = false;
-  #stopTimer: () => void = () => {};
+  #cancelReconnect: () => void = () => {};
 
   constructor(private readonly options: LifecycleOptions) {}
 
   follow(shouldFollow: boolean): void {
     if (shouldFollow === this.#isFollowing) return;
     this.#isFollowing = shouldFollow;
-    this.#stopTimer();
+    this.#cancelReconnect();
     if (shouldFollow) this.#open();
     else this.#disconnect();
   }
 
   #open(): void {
-    const { sockets, socket: path, onEvent } = this.options;
-    const socket = new WebSocket('ws://unix/1.0/events?type=lifecycle&all-projects=true', {
-      createConnection: () => sockets.stream(path) as never,
-      handshakeTimeout: timingMs.connect,
+    const { sockets, socket: socketPath, onEvent } = this.options;
+    const webSocket = new WebSocket('ws://unix/1.0/events?type=lifecycle&all-projects=true', {
+      createConnection: () => sockets.stream(socketPath) as never,
+      handshakeTimeout: connectTimeoutMs,
       perMessageDeflate: false,
     });
-    this.#socket = socket;
-    socket.on('open', () => onEvent(null));
-    socket.on('message', (data: Buffer) => {
+    this.#webSocket = webSocket;
+    webSocket.on('open', () => onEvent(null));
+    webSocket.on('message', (data: Buffer) => {
       const action = parseLifecycleAction(data.toString());
       if (action !== null) onEvent(action);
     });
     // Errors are ignored, because a `close` event follows each one.
-    socket.on('error', () => undefined);
-    socket.on('close', () => {
-      if (this.#socket !== socket) return;
-      this.#socket = null;
-      this.#stopTimer = nodeTimers.after(timingMs.retry, () => this.#open());
+    webSocket.on('error', () => undefined);
+    webSocket.on('close', () => {
+      const wasDisconnectedOnPurpose = this.#webSocket !== webSocket;
+      if (wasDisconnectedOnPurpose) return;
+      this.#webSocket = null;
+      this.#cancelReconnect = nodeTimers.after(reconnectDelayMs, () => this.#open());
       this.options.onEnd();
     });
   }
 
   #disconnect(): void {
-    const socket = this.#socket;
-    this.#socket = null;
-    socket?.terminate();
+    const webSocket = this.#webSocket;
+    this.#webSocket = null;
+    webSocket?.terminate();
   }
 }
 

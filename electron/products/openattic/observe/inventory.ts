@@ -12,15 +12,15 @@ export interface AgentFacts {
 }
 
 /**
- * Chooses the agent whose inventory (the hosts and storage objects in the shared database) is shown. It prefers an
- * agent that responds and reaches the database, then one that reached the database in its last response.
+ * Chooses the agent whose inventory (the hosts and storage objects in the shared database) is shown. Of the agents
+ * whose last status has an inventory, it prefers one that still responds.
  */
-function chooseInventorySource(agents: readonly AgentFacts[]): AgentFacts | undefined {
+function chooseInventoryAgent(agents: readonly AgentFacts[]): AgentFacts | undefined {
   const withInventory = agents.filter(({ status }) => status?.inventory != null);
   return withInventory.toSorted((a, b) => Number(b.answers) - Number(a.answers))[0];
 }
 
-const describeSource = (inventoryAgent: AgentFacts | undefined) => ({
+const buildObservedFields = (inventoryAgent: AgentFacts | undefined) => ({
   source: inventoryAgent === undefined ? 'openATTIC' : `openATTIC on ${inventoryAgent.node}`,
   observedAt: inventoryAgent?.lastAnswerAt ?? null,
   answers: inventoryAgent?.answers === true,
@@ -29,53 +29,53 @@ const describeSource = (inventoryAgent: AgentFacts | undefined) => ({
 /**
  * Builds the lab's members from the list of hosts in the shared database. If no agent has read that list, the members
  * are the hosts whose agents report that they were set up.
- * @param nodeAt returns the node with an address
  */
 export function buildHostMembers(
   agents: readonly AgentFacts[],
-  nodeAt: (address: string) => string | null,
+  findNodeByAddress: (address: string) => string | null,
 ): readonly MemberView[] {
-  const inventoryAgent = chooseInventorySource(agents);
+  const inventoryAgent = chooseInventoryAgent(agents);
   if (inventoryAgent === undefined)
     return agents.flatMap(({ node, answers, lastAnswerAt, status }) => {
       if (status?.isSetUp !== true) return [];
       const observed = { source: `openATTIC on ${node}`, observedAt: lastAnswerAt, answers };
       return [{ ...observed, name: node, address: status.name, role: 'host', status: answers ? 'no database' : null }];
     });
-  return (inventoryAgent.status?.inventory?.hosts ?? []).flatMap(({ name, address, version }) => {
-    const node = nodeAt(address);
+  return (inventoryAgent.status?.inventory?.hosts ?? []).flatMap(({ name: hostName, address, version }) => {
+    const node = findNodeByAddress(address);
     if (node === null) return [];
     // The list comes from one agent, but the status of each host comes from the host's own agent.
-    const agentStatus = agents.find((one) => one.node === node && one.answers)?.status;
-    const databaseStatus = agentStatus?.error === null ? 'online' : 'no database';
+    const agentStatus = agents.find((agent) => agent.node === node && agent.answers)?.status;
+    const reachesDatabase = agentStatus?.error === null;
+    const databaseStatus = reachesDatabase ? 'online' : 'no database';
     const status = agentStatus == null ? 'no response' : databaseStatus;
     const facts = [{ label: 'Version', value: version }];
-    return [{ ...describeSource(inventoryAgent), name: node, address: name, role: 'host', status, facts }];
+    // A member is named after its lab node, and shows the host name as its address.
+    return [{ ...buildObservedFields(inventoryAgent), name: node, address: hostName, role: 'host', status, facts }];
   });
 }
 
-/**
- * Returns the nodes that may be hosts without being listed as members: those whose agent has never responded. The
- * result is empty if the shared list of hosts is known, or if no agent reports that it was set up.
- */
+/** Returns the nodes that may be hosts without being listed as members: those whose agent has never responded. */
 export function listPossibleHosts(agents: readonly AgentFacts[]): readonly string[] {
-  if (chooseInventorySource(agents) !== undefined || agents.every(({ status }) => status?.isSetUp !== true)) return [];
+  const isHostListKnown = chooseInventoryAgent(agents) !== undefined;
+  const isAnyHostSetUp = agents.some(({ status }) => status?.isSetUp === true);
+  if (isHostListKnown || !isAnyHostSetUp) return [];
   return agents.filter(({ status }) => status === null).map(({ node }) => node);
 }
 
 /** Builds the views of the disks, pools and volumes of all hosts, each placed on the node that owns it. */
 export function buildStorageEntities(
   agents: readonly AgentFacts[],
-  findNode: (host: string) => string | null,
+  findNodeByHostName: (host: string) => string | null,
 ): EntitiesView {
-  const inventoryAgent = chooseInventorySource(agents);
+  const inventoryAgent = chooseInventoryAgent(agents);
   const inventory = inventoryAgent?.status?.inventory;
   const buildEntity = (
     kind: string,
     object: { readonly name: string; readonly host: string; readonly megs: number; readonly type: string },
     extraFacts: readonly EntityFact[] = [],
   ): EntityView => {
-    const node = findNode(object.host);
+    const node = findNodeByHostName(object.host);
     return {
       kind,
       name: object.name,
@@ -86,14 +86,14 @@ export function buildStorageEntities(
       facts: [
         { label: 'Owner', value: object.host },
         { label: 'Size', value: `${object.megs} MB` },
-        // What stands in for the object in a lab.
+        // What the lab uses in place of the real disk, pool or volume.
         { label: 'Really', value: `a ${object.type}` },
         ...extraFacts,
       ],
     };
   };
   return {
-    ...describeSource(inventoryAgent),
+    ...buildObservedFields(inventoryAgent),
     entities: [
       ...(inventory?.disks ?? []).map((disk) => buildEntity('disk', disk)),
       ...(inventory?.pools ?? []).map((pool) => buildEntity('pool', pool)),

@@ -33,21 +33,28 @@ export function listActiveNodes(view: LabView | null, database: OvnDatabase): re
   return databaseView === undefined ? [] : getQuorum(databaseView).leaders;
 }
 
-/** Returns the names of the active-backup roles of a database, for use in shared error messages. */
-export const getActiveBackupRoleNames = ({ short }: { readonly short: string }): ManualRoleNames => ({
-  active: `active server of ${short}`,
-  activePlural: `active for ${short}`,
+/**
+ * Returns the phrases for the roles of an active-backup database. They are inserted into error messages that several
+ * recipes share.
+ */
+export const getActiveBackupRoleNames = ({ short: databaseName }: { readonly short: string }): ManualRoleNames => ({
+  active: `active server of ${databaseName}`,
+  activePlural: `active for ${databaseName}`,
   follower: 'backup',
   endSplit: 'Repair the split first.',
 });
 
-/** Returns the node on which a database is active. @throws LabError as {@link requireSingleActive} */
+/**
+ * Returns the node on which a database is active.
+ * @throws LabError unless exactly one node is active
+ */
 export const getActiveNode = (view: LabView, database: OvnDatabase): string =>
   requireSingleActive(findOvnDatabaseView(view, database), getActiveBackupRoleNames(database));
 
 /**
  * Lists the ids of the databases that would start as active on a node, judging by its saved `ovn-ctl` options. A node
- * only starts its servers if it has saved options, and each server is active unless they name a source for it.
+ * only starts its servers if it has saved options. A server starts as active unless those options give it an address to
+ * sync from.
  */
 export const listDatabasesStartingActive: NonNullable<Recipe['startsActive']> = async (readFile) => {
   // The last assignment wins, e.g. `OVN_CTL_OPTS="--db-nb-sync-from-addr=172.28.31.11"`.
@@ -59,8 +66,8 @@ export const listDatabasesStartingActive: NonNullable<Recipe['startsActive']> = 
 };
 
 /** Lists the names of the lab's running nodes, sorted. */
-export function listRunningNodeNames({ found }: CurrentLabState): readonly string[] {
-  return found.nodes
+export function listRunningNodeNames({ found: resources }: CurrentLabState): readonly string[] {
+  return resources.nodes
     .filter(({ state }) => state === 'running')
     .map(({ node }) => node)
     .toSorted();

@@ -22,25 +22,30 @@ export interface NodeRemotes {
 export function checkClientRemotes(
   lab: string,
   database: DatabaseView,
-  { node, id, reachedNodes, completeRemotes }: NodeRemotes,
+  { node, id: databaseId, reachedNodes, completeRemotes }: NodeRemotes,
 ): Warning | null {
   if (reachedNodes === null) return null;
-  const { members } = getQuorum(database);
-  const knownServers = members.filter((one) => reachedNodes.includes(one));
-  const unknownServers = members.filter((one) => !knownServers.includes(one));
-  // `ovn-nbctl` needs the leader, which any server can become, so it must know all servers.
-  if (id === 'nb' && unknownServers.length === 0) return null;
-  // ovn-controller can use any server, so half of them suffice. If it knows none, another warning reports that.
-  if (id !== 'nb' && (knownServers.length === 0 || knownServers.length >= unknownServers.length)) return null;
+  const { members: serverNodes } = getQuorum(database);
+  const knownServers = serverNodes.filter((member) => reachedNodes.includes(member));
+  const unknownServers = serverNodes.filter((member) => !knownServers.includes(member));
+  // The Northbound's client, `ovn-nbctl`, needs the leader. Any server can become the leader, so it must know them all.
+  if (databaseId === 'nb' && unknownServers.length === 0) return null;
+  // The Southbound's client, ovn-controller, can use any server, so half of them suffice. If it knows none, another
+  // warning reports that.
+  if (databaseId !== 'nb' && (knownServers.length === 0 || knownServers.length >= unknownServers.length)) return null;
   const effect =
-    id === 'nb'
+    databaseId === 'nb'
       ? `Its clients cannot write while ${formatList(unknownServers, 'or')} leads.`
       : `Without ${formatList(knownServers)}, its flows would no longer follow changes of the network.`;
   return {
     code: 'client/few-addresses',
-    message: `${remoteKeys[id]} on ${node} lacks the address of ${database.short} on ${formatList(unknownServers)}. ${effect}`,
-    ...advise(lab, 'Name all servers', { do: 'type', node, command: formatSetRemotesCommand(id, completeRemotes) }),
+    message: `${remoteKeys[databaseId]} on ${node} lacks the address of ${database.short} on ${formatList(unknownServers)}. ${effect}`,
+    ...advise(lab, 'Name all servers', {
+      do: 'type',
+      node,
+      command: formatSetRemotesCommand(databaseId, completeRemotes),
+    }),
     node,
-    database: id,
+    database: databaseId,
   };
 }

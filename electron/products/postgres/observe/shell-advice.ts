@@ -1,17 +1,17 @@
 import type { AdviceWithRemedy } from '../../../../shared/verdict/remedy.ts';
 
 /**
- * Builds advice whose remedy is a shell command that the user runs on a node.
- * @param lead the sentence before the command, e.g. `Allow its logins again`
+ * Builds advice whose remedy is a shell command that the user types on a node.
+ * @param introduction the sentence before the command, e.g. `Allow its logins again`
  */
-export const adviseShellCommand = (lead: string, node: string, command: string): AdviceWithRemedy => ({
-  fix: `${lead}. On ${node}: \`${command}\``,
+export const adviseShellCommand = (introduction: string, node: string, command: string): AdviceWithRemedy => ({
+  fix: `${introduction}. On ${node}: \`${command}\``,
   remedies: [{ do: 'type', node, command }],
 });
 
 /**
- * Formats a shell command that runs SQL statements as the superuser. They must not contain double quotes, `$` or
- * backslashes.
+ * Formats a shell command that runs SQL statements as the superuser. The statements must not contain double quotes, `$`
+ * or backslashes.
  */
 export const formatPsqlCommand = (...statements: readonly string[]): string =>
   `psql ${statements.map((statement) => `-c "${statement}"`).join(' ')}`;

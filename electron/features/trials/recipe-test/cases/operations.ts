@@ -29,31 +29,31 @@ export function operationCases({
 }: Pick<Recipe, 'info' | 'data' | 'versions'>): readonly RecipeTestCase[] {
   const isCluster = info.defaultNodes > 1;
   const canRecoverQuorum = isCluster && info.actions.some(({ id }) => id === recoverQuorumId);
-  const caseIf = (
+  const caseIfOffered = (
     isOffered: boolean,
     name: string,
     title: string,
     run: RecipeTestCase['run'],
   ): readonly RecipeTestCase[] => (isOffered ? [{ id: `operations/${name}`, title, run }] : []);
   return [
-    ...caseIf(info.canResize && isCluster, 'replace', 'Replace a dead node', tryReplace),
-    ...caseIf(canRecoverQuorum, 'recover-quorum', 'Lose all nodes but one for good', (caseContext) =>
-      tryRecovery(caseContext, 'current'),
+    ...caseIfOffered(info.canResize && isCluster, 'replace', 'Replace a dead node', testReplacement),
+    ...caseIfOffered(canRecoverQuorum, 'recover-quorum', 'Lose all nodes but one for good', (caseContext) =>
+      testQuorumRecovery(caseContext, 'current'),
     ),
-    ...caseIf(canRecoverQuorum, 'recover-restarted', 'The same, after that one was killed, too', (caseContext) =>
-      tryRecovery(caseContext, 'restarted'),
+    ...caseIfOffered(canRecoverQuorum, 'recover-restarted', 'The same, after that one was killed, too', (caseContext) =>
+      testQuorumRecovery(caseContext, 'restarted'),
     ),
-    ...caseIf(canRecoverQuorum, 'recover-stale', 'The same, if that one lacks a write', (caseContext) =>
-      tryRecovery(caseContext, 'stale'),
+    ...caseIfOffered(canRecoverQuorum, 'recover-stale', 'The same, if that one lacks a write', (caseContext) =>
+      testQuorumRecovery(caseContext, 'stale'),
     ),
-    ...caseIf(versions !== undefined, 'upgrade', 'Upgrade all nodes', tryUpgrade),
-    ...caseIf(data !== undefined, 'data', 'Save the data, and load it again', tryData),
+    ...caseIfOffered(versions !== undefined, 'upgrade', 'Upgrade all nodes', testUpgrade),
+    ...caseIfOffered(data !== undefined, 'data', 'Save the data, and load it again', testSaveAndLoad),
     ...(isCluster ? diskCases(info) : []),
   ];
 }
 
 const replaceMember = (lab: TestedLab, node: string) =>
-  lab.perform((client) => client.call('member.replace', { lab: lab.name, node }));
+  lab.perform((backend) => backend.call('member.replace', { lab: lab.name, node }));
 
 /** Kills nodes, and removes the kill from the lab's recorded faults, so that no later repair starts them again. */
 async function killPermanently({ lab, timeoutMs }: CanaryClient, nodes: readonly string[]): Promise<void> {
@@ -62,7 +62,11 @@ async function killPermanently({ lab, timeoutMs }: CanaryClient, nodes: readonly
   await lab.waitUntil(timeoutMs, () => lab.isSteady);
 }
 
-/** Awaits `work`. @returns the guard's refusal, or null if the work was done @throws any other error */
+/**
+ * Awaits `work`.
+ * @returns the error with which Quorate refused it, or null if the work was done
+ * @throws any other error
+ */
 async function catchRefusal(work: Promise<unknown>): Promise<LabError | null> {
   try {
     await work;
@@ -74,40 +78,45 @@ async function catchRefusal(work: Promise<unknown>): Promise<LabError | null> {
 }
 
 /** Kills a follower, replaces it, and checks that the lab is healthy with all its writes. */
-async function tryReplace(caseContext: CaseContext): Promise<void> {
-  const client = await prepareLabWithWrite(caseContext, getLabShape(caseContext.recipe));
-  const { lab, roles } = client;
-  // If only one node has a replica and the others share it, there is no follower. The case then takes a member other
+async function testReplacement(caseContext: CaseContext): Promise<void> {
+  const canary = await prepareLabWithWrite(caseContext, getLabShape(caseContext.recipe));
+  const { lab, roles } = canary;
+  // There is no follower if only one node has a replica, and the others share it. The case then takes a member other
   // than the leader.
-  const node = roles.followers.at(-1) ?? lab.members.findLast((one) => one !== roles.leader) ?? '';
+  const node = roles.followers.at(-1) ?? lab.members.findLast((member) => member !== roles.leader) ?? '';
   caseContext.note(`kill ${node}, and replace it`);
-  await killPermanently(client, [node]);
+  await killPermanently(canary, [node]);
   // The killed node may have led another database, so wait until all have a quorum again.
-  await lab.waitUntil(client.timeoutMs, () => lab.view.databases.every((one) => getTally(one).state === 'quorum'));
+  await lab.waitUntil(canary.timeoutMs, () =>
+    lab.view.databases.every((database) => getTally(database).state === 'quorum'),
+  );
   // The guard may refuse because a dead node's replica cannot always be compared. Force the replacement then.
   const refusal = await catchRefusal(replaceMember(lab, node));
   if (refusal !== null && refusal.reason !== 'loses-data') throw refusal;
   if (refusal !== null)
     await lab.perform((backend) => backend.call('member.replace', { lab: lab.name, node, force: true }));
-  await checkLabAfterChange(caseContext, client, `kill ${node}, and replace it`);
+  await checkLabAfterChange(caseContext, canary, `kill ${node}, and replace it`);
 }
 
 /**
  * Kills all nodes but one, recovers the quorum on that survivor, and replaces the others. If the guard refuses the
  * recovery, it is repeated with force. The exception is a `stale` survivor: that case only checks that the guard
  * refuses, and ends there.
- * @param survivorIs the survivor's state.
+ * @param survivorState
  * - `current`: it has all writes.
  * - `restarted`: it is killed too, and started again.
  * - `stale`: it is disconnected during a write, so it does not have that write.
  */
-async function tryRecovery(caseContext: CaseContext, survivorIs: 'current' | 'restarted' | 'stale'): Promise<void> {
-  const isStale = survivorIs === 'stale';
+async function testQuorumRecovery(
+  caseContext: CaseContext,
+  survivorState: 'current' | 'restarted' | 'stale',
+): Promise<void> {
+  const isStale = survivorState === 'stale';
   const { report, note, labFixture } = caseContext;
-  const client = await prepareLabWithWrite(caseContext, getLabShape(caseContext.recipe));
-  const { lab } = client;
-  const lastWrite = Math.max(...client.rows);
-  const survivor = client.roles.pick('follower');
+  const canary = await prepareLabWithWrite(caseContext, getLabShape(caseContext.recipe));
+  const { lab } = canary;
+  const lastWriteNumber = Math.max(...canary.rows);
+  const survivor = canary.roles.pick('follower');
   const lostNodes = lab.members.filter((node) => node !== survivor);
   const recover = (force: boolean) =>
     lab.perform((backend) =>
@@ -115,24 +124,25 @@ async function tryRecovery(caseContext: CaseContext, survivorIs: 'current' | 're
     );
   if (isStale) {
     await lab.act('cut', [survivor]);
-    if ((await client.write(lostNodes)) === null)
+    if ((await canary.write(lostNodes)) === null)
       throw new LabError('command/failed', `No write works without ${survivor}.`);
   }
   note(`kill ${formatList(lostNodes)}, and recover with ${survivor}`);
-  await killPermanently(client, survivorIs === 'restarted' ? [...lostNodes, survivor] : lostNodes);
-  if (survivorIs === 'restarted') {
+  await killPermanently(canary, survivorState === 'restarted' ? [...lostNodes, survivor] : lostNodes);
+  if (survivorState === 'restarted') {
     await lab.change(() =>
       lab.client.call('node.act', { lab: lab.name, node: survivor, action: 'start', force: true }),
     );
-    const responds = () => lab.view.databases.every((one) => findReplica(one, survivor)?.answers === true);
-    await lab.waitUntil(client.timeoutMs, responds);
+    const doesSurvivorRespond = () =>
+      lab.view.databases.every((database) => findReplica(database, survivor)?.answers === true);
+    await lab.waitUntil(canary.timeoutMs, doesSurvivorRespond);
   }
   if (isStale)
     await lab.change(() =>
       lab.client.call('node.act', { lab: lab.name, node: survivor, action: 'reconnect', force: true }),
     );
   // A leader continues for a moment without its majority, so wait until the outage is shown.
-  await lab.waitUntil(client.timeoutMs, () => lab.isSteady && !lab.verdict.healthy);
+  await lab.waitUntil(canary.timeoutMs, () => lab.isSteady && !lab.verdict.healthy);
   const refusal = await catchRefusal(recover(false));
   if (refusal !== null && refusal.reason !== 'loses-data') throw refusal;
   if (isStale) {
@@ -150,11 +160,11 @@ async function tryRecovery(caseContext: CaseContext, survivorIs: 'current' | 're
   for (const node of lostNodes) await replaceMember(lab, node);
   await checkLabAfterChange(
     caseContext,
-    client,
+    canary,
     `recover with ${survivor}${refusal === null ? '' : ' by force'}, and replace ${formatList(lostNodes)}`,
   );
   // Check each replica, because a client that lists the writes may only query the survivor.
-  const nodesMissingWrite = await client.findNodesMissingWrite(lastWrite);
+  const nodesMissingWrite = await canary.findNodesMissingWrite(lastWriteNumber);
   report(
     buildCheck(
       'has',
@@ -168,26 +178,28 @@ async function tryRecovery(caseContext: CaseContext, survivorIs: 'current' | 're
  * Deploys the previous version, upgrades each node (the leader last) while clients write, and checks that all nodes end
  * up with one version.
  */
-async function tryUpgrade(caseContext: CaseContext): Promise<void> {
+async function testUpgrade(caseContext: CaseContext): Promise<void> {
   const defaultShape = getLabShape(caseContext.recipe);
-  const client = await prepareLabWithWrite(caseContext, {
+  const canary = await prepareLabWithWrite(caseContext, {
     ...defaultShape,
     settings: { ...defaultShape.settings, version: 'previous' },
   });
-  const { lab, roles } = client;
-  const nodes = lab.members.toSorted((a, b) => Number(a === roles.leader) - Number(b === roles.leader));
-  // Every node is upgraded, so none is excluded from writing.
+  const { lab, roles } = canary;
+  const nodesWithLeaderLast = lab.members.toSorted((a, b) => Number(a === roles.leader) - Number(b === roles.leader));
+  // Every node is upgraded, so no node's client is excluded from writing.
   const noExcludedNode = '';
-  const concurrentWrites = await writeDuringChange(client, noExcludedNode, async () => {
-    for (const node of nodes) {
+  const concurrentWrites = await writeDuringChange(canary, noExcludedNode, async () => {
+    for (const node of nodesWithLeaderLast) {
       caseContext.note(`upgrade ${node}`);
       await lab.perform((backend) => backend.call('lab.action', { lab: lab.name, action: upgradeId, node }));
     }
   });
-  await checkLabAfterChange(caseContext, client, `upgrade ${formatList(nodes)}`, concurrentWrites);
-  const versions = [...new Set(lab.view.nodes.map(formatNodeVersions))];
-  const failure =
-    versions.length === 1 && versions[0] !== '' ? null : `they show ${versions.map((one) => one || 'none').join('; ')}`;
+  await checkLabAfterChange(caseContext, canary, `upgrade ${formatList(nodesWithLeaderLast)}`, concurrentWrites);
+  const distinctVersions = [...new Set(lab.view.nodes.map(formatNodeVersions))];
+  const hasOneKnownVersion = distinctVersions.length === 1 && distinctVersions[0] !== '';
+  const failure = hasOneKnownVersion
+    ? null
+    : `they show ${distinctVersions.map((version) => version || 'none').join('; ')}`;
   caseContext.report(buildCheck('look at the nodes', 'all show one version', failure));
   await caseContext.labFixture.discard();
 }
@@ -196,20 +208,19 @@ async function tryUpgrade(caseContext: CaseContext): Promise<void> {
  * Saves the lab's data, and makes one later write. Invalid files must then be refused without any change, and loading
  * the saved file must bring back the saved data without the later write.
  */
-async function tryData(caseContext: CaseContext): Promise<void> {
+async function testSaveAndLoad(caseContext: CaseContext): Promise<void> {
   const { report, note, labFixture } = caseContext;
-  const client = await prepareLabWithWrite(caseContext, getLabShape(caseContext.recipe));
-  const { lab } = client;
+  const canary = await prepareLabWithWrite(caseContext, getLabShape(caseContext.recipe));
+  const { lab } = canary;
   const onCleanupError = (error: unknown) =>
     report(buildCheck('discard the temporary data', 'nothing is left', toWireError(error).message));
   const transferContext = { client: lab.client, onCleanupError };
-  // Returns the saved file, and in `has` the counts of what it contains.
   const save = async () => {
-    const parts: Buffer[] = [];
-    const { has } = await saveLabData(transferContext, lab.name, async (chunks) => {
-      for await (const base64 of chunks) parts.push(Buffer.from(base64, 'base64'));
+    const buffers: Buffer[] = [];
+    const { has: counts } = await saveLabData(transferContext, lab.name, async (chunks) => {
+      for await (const base64 of chunks) buffers.push(Buffer.from(base64, 'base64'));
     });
-    return { has, content: Buffer.concat(parts) };
+    return { counts, content: Buffer.concat(buffers) };
   };
   // Uploads a file in base64 chunks, and replaces the lab's data with it.
   const load = (content: Buffer) => {
@@ -218,6 +229,7 @@ async function tryData(caseContext: CaseContext): Promise<void> {
       for (let offset = 0; offset < content.length; offset += chunkBytes)
         yield content.toString('base64', offset, offset + chunkBytes);
     }
+    // A plain file is one entry with an empty path.
     const sources = [{ name: 'saved', entries: [{ path: '', bytes: content.length, read }] }];
     return withCheckedFiles(transferContext, { lab: lab.name, add: false, sources }, (_preview, id) =>
       lab.perform((backend) => backend.call('data.load', { id, ignoreErrors: false })),
@@ -226,8 +238,8 @@ async function tryData(caseContext: CaseContext): Promise<void> {
   note('saving the data');
   const savedData = await save();
   const { content } = savedData;
-  const laterWrite = await client.write();
-  if (laterWrite === null) throw new LabError('command/failed', 'No write works after the save.');
+  const laterWriteNumber = await canary.write();
+  if (laterWriteNumber === null) throw new LabError('command/failed', 'No write works after the save.');
   const invalidFiles = {
     'half of the file': content.subarray(0, Math.floor(content.length / 2)),
     'a picture': Buffer.from('GIF89a\0\0\0\0'),
@@ -237,19 +249,19 @@ async function tryData(caseContext: CaseContext): Promise<void> {
     note(`loading ${what}`);
     const refusal = await catchRefusal(load(file));
     const failure =
-      refusal === null ? 'it was loaded' : await client.describeUnlistedWrites([...client.rows, laterWrite]);
+      refusal === null ? 'it was loaded' : await canary.describeUnlistedWrites([...canary.rows, laterWriteNumber]);
     report(buildCheck(`law 1: load ${what}`, 'it is refused, and nothing changes', failure));
   }
   note('loading the data');
   await load(content);
-  const [countsBefore, countsAfter] = [savedData.has, (await save()).has].map(formatDataCounts);
-  const hasLaterWrite = (await client.findNodesWithWrite(laterWrite, lab.members)).length > 0;
+  const [countsBefore, countsAfter] = [savedData.counts, (await save()).counts].map(formatDataCounts);
+  const hasLaterWrite = (await canary.findNodesWithWrite(laterWriteNumber, lab.members)).length > 0;
   const countFailure = countsBefore === countsAfter ? null : `it had ${countsBefore}, and has ${countsAfter}`;
   const failure = hasLaterWrite ? 'a later write is still there' : countFailure;
   report(buildCheck('load the saved data', 'the lab has that, and no later write', failure));
   // A product may leave the rows of test clients out of its data file, so stop expecting them.
-  client.rows.clear();
-  await client.runUntilSuccess('prepare');
-  await checkLabAfterChange(caseContext, client, 'write after the load');
+  canary.rows.clear();
+  await canary.runUntilSuccess('prepare');
+  await checkLabAfterChange(caseContext, canary, 'write after the load');
   await labFixture.discard();
 }

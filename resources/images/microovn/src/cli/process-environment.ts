@@ -8,33 +8,33 @@ import { findFirstGlobalAddress } from './host-address.ts';
  * can exit.
  */
 export function createProcessEnvironment(): CommandEnvironment & { close(): void } {
-  const input = lineReader();
+  const stdinReader = createStdinReader();
   return {
     out: (text) => void process.stdout.write(text),
     err: (text) => void process.stderr.write(text),
-    readLine: input.readLine,
-    readAll: input.readAll,
+    readLine: stdinReader.readLine,
+    readAll: stdinReader.readAll,
     environment: process.env,
     hostName: hostname,
-    hostAddress,
-    packageVersion,
+    hostAddress: findHostAddress,
+    packageVersion: queryPackageVersion,
     now: () => new Date(),
-    close: input.close,
+    close: stdinReader.close,
   };
 }
 
 /** Creates a reader that opens stdin only when it is needed, because an open stdin keeps the process running. */
-function lineReader() {
+function createStdinReader() {
   let chunks: AsyncIterator<unknown> | null = null;
   let unreadText = '';
-  /** Appends the next chunk to `pending`. Returns false at the end of the input. */
+  /** Appends the next chunk to `unreadText`. Returns false at the end of the input. */
   const readChunk = async () => {
     chunks ??= process.stdin.setEncoding('utf8')[Symbol.asyncIterator]();
     const { done, value } = await chunks.next();
     if (!done) unreadText += String(value);
     return !done;
   };
-  const take = (length: number) => {
+  const takeUnreadText = (length: number) => {
     const taken = unreadText.slice(0, length);
     unreadText = unreadText.slice(length);
     return taken;
@@ -43,13 +43,13 @@ function lineReader() {
     readLine: async () => {
       while (!unreadText.includes('\n')) {
         const hasMore = await readChunk();
-        if (!hasMore) return unreadText === '' ? null : take(unreadText.length);
+        if (!hasMore) return unreadText === '' ? null : takeUnreadText(unreadText.length);
       }
-      return take(unreadText.indexOf('\n') + 1).replace(/\r?\n$/, '');
+      return takeUnreadText(unreadText.indexOf('\n') + 1).replace(/\r?\n$/, '');
     },
     readAll: async () => {
       while (await readChunk());
-      return take(unreadText.length);
+      return takeUnreadText(unreadText.length);
     },
     close: () => {
       if (chunks !== null) process.stdin.destroy();
@@ -58,12 +58,13 @@ function lineReader() {
 }
 
 /**
- * Returns the node's management address from QUORATE_MGMT, or else MicroOVN's default. A node has two networks, and the
- * default depends on the order of the interfaces, which changes when a network is disconnected and reconnected.
+ * Returns the node's management address from QUORATE_MGMT. If no interface has it, returns the address that MicroOVN
+ * would choose: the first global one. That choice is only a fallback, because a node has two networks, and the order of
+ * its interfaces changes when one is reconnected.
  */
-function hostAddress(): string | null {
+function findHostAddress(): string | null {
   const interfaces = Object.entries(networkInterfaces()).map(([name, addresses = []]) => ({
-    index: interfaceIndex(name),
+    index: readInterfaceIndex(name),
     addresses: addresses.map(({ address }) => address),
   }));
   // Remove the prefix length, such as `/24`.
@@ -72,16 +73,16 @@ function hostAddress(): string | null {
   return allAddresses.find((address) => address === managementAddress) ?? findFirstGlobalAddress(interfaces);
 }
 
-function interfaceIndex(name: string): number {
+function readInterfaceIndex(name: string): number {
   try {
     return Number(readFileSync(`/sys/class/net/${name}/ifindex`, 'utf8'));
   } catch {
-    // The interface has disappeared in the meantime.
+    // The interface has disappeared in the meantime, so it sorts last.
     return Infinity;
   }
 }
 
-async function packageVersion(name: string): Promise<string> {
+async function queryPackageVersion(name: string): Promise<string> {
   const { execFile } = await import('node:child_process');
   return new Promise((resolve) => {
     execFile('dpkg-query', ['--show', '--showformat=${Version}', name], (error, stdout) => {

@@ -8,12 +8,16 @@ import { pollUntil } from './until.ts';
 
 export const DATABASE_NAME = 'MicroOVN';
 
+const REQUEST_TIMEOUT_MS = 2000;
+const CATCH_UP_TIMEOUT_MS = 2000;
+const INITIAL_CONTENTS_TIMEOUT_MS = 5000;
+
 /** A server of the cluster database to which a session can be opened. */
 export interface DatabaseSource {
   readonly name: string;
-  /** Whether this is the node's own Raft server. Only this one can tell whether the node leads. */
+  /** Whether this is the node's own Raft server. Only that server can tell whether the node leads. */
   readonly isLocal: boolean;
-  /** Connects to the server, with its own timeout. */
+  /** Connects to the server. The implementation applies its own timeout. */
   open(): Promise<Socket>;
 }
 
@@ -38,16 +42,16 @@ export class DatabaseSession {
 
   /**
    * Opens a session with a server that is connected to a majority.
-   * @param generation the minimum generation (change counter) of the contents. A server that has just joined counts as
-   *   connected before it is up to date, and acting on its stale contents would undo decisions.
-   * @throws Error if the server is not connected, or does not respond or catch up in time
+   * @param minGeneration the generation (change counter) that the contents must have reached. A server that has just
+   *   joined counts as connected before it is up to date, and the daemon must not act on its stale contents
+   * @throws Error if the server is not connected to a majority, or does not respond or catch up in time
    */
-  static async open(source: DatabaseSource, generation: number): Promise<DatabaseSession> {
+  static async open(source: DatabaseSource, minGeneration: number): Promise<DatabaseSession> {
     const session = new DatabaseSession(source, await source.open());
     try {
       await session.#startMonitors();
-      await pollUntil(`${source.name} to catch up`, 2000, () =>
-        Promise.resolve(session.snapshot().generation >= generation ? true : null),
+      await pollUntil(`${source.name} to catch up`, CATCH_UP_TIMEOUT_MS, () =>
+        Promise.resolve(session.snapshot().generation >= minGeneration ? true : null),
       );
       if (session.#rpc.closed) throw new Error('closed');
       return session;
@@ -76,7 +80,10 @@ export class DatabaseSession {
     return readClusterContents(this.#contentTables);
   }
 
-  /** Runs a transaction. @throws LabError 'source/silent' at the timeout, or if the session closes */
+  /**
+   * Runs a transaction.
+   * @throws LabError 'source/silent' at the timeout, or if the session closes
+   */
   transact(operations: readonly OvsdbOperation[], timeoutMs: number): Promise<Json> {
     return this.#rpc.call('transact', [DATABASE_NAME, ...operations], timeoutMs);
   }
@@ -107,8 +114,8 @@ export class DatabaseSession {
     ]);
     this.#rpc.onNotify((method, params) => {
       if (method !== 'update2' || !Array.isArray(params)) return;
-      const [monitor, updates] = params as unknown as readonly [Json, Json];
-      const tables = monitor === 'server' ? this.#serverTables : this.#contentTables;
+      const [monitorName, updates] = params as unknown as readonly [Json, Json];
+      const tables = monitorName === 'server' ? this.#serverTables : this.#contentTables;
       const buffer = earlyUpdates.get(tables);
       if (buffer !== undefined) buffer.push(updates);
       else {
@@ -122,13 +129,13 @@ export class DatabaseSession {
       earlyUpdates.delete(tables);
     };
     // Tell the server to keep the connection open when a database is added, removed or converted.
-    await this.#rpc.call('set_db_change_aware', [true], 2000);
+    await this.#rpc.call('set_db_change_aware', [true], REQUEST_TIMEOUT_MS);
     const columns = ['name', 'model', 'connected', 'leader'];
-    await startMonitor(this.#serverTables, ['_Server', 'server', { Database: [{ columns }] }], 2000);
+    await startMonitor(this.#serverTables, ['_Server', 'server', { Database: [{ columns }] }], REQUEST_TIMEOUT_MS);
     if (!this.isConnected) throw new Error('no majority');
     // `[{}]` selects all rows and columns of a table.
     const allTables = { Member: [{}], Token: [{}], Config: [{}], Cluster: [{}] };
-    await startMonitor(this.#contentTables, [DATABASE_NAME, 'contents', allTables], 5000);
+    await startMonitor(this.#contentTables, [DATABASE_NAME, 'contents', allTables], INITIAL_CONTENTS_TIMEOUT_MS);
   }
 
   get #serverStateRow(): OvsdbRow | undefined {
