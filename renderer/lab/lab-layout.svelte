@@ -7,8 +7,8 @@
   import { labWords } from './words.ts';
 
   /**
-   * The resizable layout of the lab screen: an optional pane at the left, the canvas, an optional side column at its
-   * right, and the dock (terminals, logs and other tabs) at the bottom.
+   * The resizable layout of the lab screen: an optional pane at the left, the canvas, an optional right column, and the
+   * dock (terminals, logs and other tabs) at the bottom.
    */
   interface Props {
     /** The leftmost column: a walkthrough or a challenge. */
@@ -17,12 +17,12 @@
     topRow: Snippet | null;
     canvas: Snippet;
     /** The panels stacked at the right of the canvas: the incident or a run, and the details of the selection. */
-    sideColumn: Snippet | null;
+    rightColumn: Snippet | null;
     dock: Snippet;
     /** Whether the dock is only as tall as its content, and so cannot be resized. */
     dockFitsContent: boolean;
   }
-  let { pane, topRow, canvas, sideColumn, dock, dockFitsContent }: Props = $props();
+  let { pane, topRow, canvas, rightColumn, dock, dockFitsContent }: Props = $props();
 
   const words = labWords.lab;
   const lab = getLab();
@@ -31,9 +31,9 @@
   const isNarrow = $derived(windowWidth <= 1200);
 
   const maxColumnWidth = $derived(Math.max(340, windowWidth - 480));
-  // `lab.sizes` holds the sizes that the user has dragged. The pane's width is stored under the key `steps`.
+  // `lab.sizes` holds the sizes that the user has dragged. `steps` is the pane, and `side` the right column.
   const paneWidth = $derived(Math.min(lab.sizes.steps ?? (isNarrow ? 328 : 384), maxColumnWidth));
-  const sideColumnWidth = $derived(Math.min(lab.sizes.side ?? (isNarrow ? 340 : 392), maxColumnWidth));
+  const rightColumnWidth = $derived(Math.min(lab.sizes.side ?? (isNarrow ? 340 : 392), maxColumnWidth));
   let layoutHeight = $state(0);
   let topRowHeight = $state(0);
   const dockBorderWidth = 1;
@@ -50,8 +50,8 @@
     if (!lab.sizes.dockShown) return '34px';
     return dockFitsContent ? 'auto' : `${dockHeight}px`;
   });
-  /** Whether the side column reaches down to the bottom, beside the dock. */
-  const isSideColumnTall = $derived(lab.isDockMaximised || (!dockFitsContent && pane === null));
+  /** Whether the right column reaches down to the bottom, beside the dock. */
+  const isRightColumnTall = $derived(lab.isDockMaximised || (!dockFitsContent && pane === null));
 </script>
 
 <div class="columns">
@@ -70,23 +70,23 @@
   <div
     class="rows"
     class:maximised={lab.isDockMaximised}
-    class:tall={isSideColumnTall}
+    class:tall={isRightColumnTall}
     style:--dock={dockRowHeight}
     bind:clientHeight={layoutHeight}
   >
     <div class="above" bind:clientHeight={topRowHeight}>{@render topRow?.()}</div>
     {#if !lab.isDockMaximised}<div class="canvas">{@render canvas()}</div>{/if}
-    {#if sideColumn !== null}
-      <div class="side" style:width="{sideColumnWidth}px">
+    {#if rightColumn !== null}
+      <div class="side" style:width="{rightColumnWidth}px">
         <Splitter
           axis="x"
           label={words.sideWidth}
-          size={sideColumnWidth}
+          size={rightColumnWidth}
           min={300}
           max={maxColumnWidth}
           onResize={(width) => lab.resize({ side: width })}
         />
-        <div class="cards">{@render sideColumn()}</div>
+        <div class="cards">{@render rightColumn()}</div>
       </div>
     {/if}
     <div class="edge">
@@ -153,7 +153,7 @@
   .dock {
     grid-area: 4 / 1 / auto / -1;
   }
-  /* The side column spans the dock's row too, because above a terminal it would be too short. */
+  /* The right column spans the dock's row too, because above a terminal it would be too short. */
   .tall .side {
     grid-row-end: -1;
   }
