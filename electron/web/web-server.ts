@@ -16,12 +16,12 @@ import { readStaticFile } from './static-files.ts';
 const listenAddress = '127.0.0.1';
 
 /**
- * The interval between pings. A page that misses one is disconnected. Otherwise, programs in its terminals would block
- * while they wait for the page to read their output.
+ * The interval between pings. A page that misses one is disconnected, because programs in its terminals would block
+ * while they wait for it to read their output.
  */
 const pingIntervalMs = 20_000;
 
-/** The text that a browser shows if it used another host name for this machine. */
+/** The text that a browser shows if it has reached the server under any other host name than these two. */
 const foreignHostMessage = `Quorate only answers to the names localhost and 127.0.0.1, so that no other web page can reach it.
 
 On this machine, open the address that Quorate printed when it started.
@@ -42,7 +42,7 @@ const securityHeaders = {
 /** The options of `startWebServer`. */
 export interface WebServerOptions {
   readonly handlers: RpcHandlers;
-  /** Absolute path of the built renderer. */
+  /** The absolute path of the built user interface. */
   readonly folder: string;
   /** 0 for any free port. */
   readonly port: number;
@@ -69,8 +69,8 @@ export interface WebServer {
 export async function startWebServer(options: WebServerOptions): Promise<WebServer> {
   const { log } = options;
   const token = randomBytes(32).toString('base64url');
-  const server = createServer();
-  const sockets = new WebSocketServer({
+  const httpServer = createServer();
+  const webSocketServer = new WebSocketServer({
     noServer: true,
     maxPayload: maxFrameBytes,
     perMessageDeflate: false,
@@ -81,7 +81,7 @@ export async function startWebServer(options: WebServerOptions): Promise<WebServ
     const { method, url, headers: requestHeaders } = request;
     log.warn({ reason, method, url, host: requestHeaders.host, origin: requestHeaders.origin }, 'refused');
   };
-  server.on('request', (request, response) => {
+  httpServer.on('request', (request, response) => {
     handleRequest(request, response).catch((error: unknown) => {
       log.error({ err: error }, 'a request failed');
       response.destroy();
@@ -104,20 +104,21 @@ export async function startWebServer(options: WebServerOptions): Promise<WebServ
     response.writeHead(200, { ...securityHeaders, 'content-type': file.type, 'content-length': file.body.length });
     response.end(file.body);
   };
-  server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
+  httpServer.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
     socket.on('error', () => socket.destroy());
     const refusal = checkUpgradeRequest(request, token);
-    if (!refusal) return sockets.handleUpgrade(request, socket, head, (webSocket) => accept(webSocket, request));
+    if (!refusal)
+      return webSocketServer.handleUpgrade(request, socket, head, (webSocket) => serveWebSocket(webSocket, request));
     logRefusal(request, refusal.reason);
     socket.end(
       `HTTP/1.1 ${refusal.status} ${STATUS_CODES[refusal.status]}\r\nConnection: close\r\nContent-Length: 0\r\n\r\n`,
     );
   });
-  sockets.on('wsClientError', (error, socket, request) => {
+  webSocketServer.on('wsClientError', (error, socket, request) => {
     logRefusal(request, error.message);
     socket.destroy();
   });
-  const accept = (webSocket: WebSocket, request: IncomingMessage) => {
+  const serveWebSocket = (webSocket: WebSocket, request: IncomingMessage) => {
     webSocket.on('error', (error) => logRefusal(request, error.message));
     startHeartbeat(webSocket);
     serveClient(createWebSocketTransport(webSocket), options.handlers, {
@@ -126,27 +127,27 @@ export async function startWebServer(options: WebServerOptions): Promise<WebServ
     });
   };
 
-  server.listen(options.port, listenAddress);
-  await once(server, 'listening');
-  const { port } = server.address() as AddressInfo;
+  httpServer.listen(options.port, listenAddress);
+  await once(httpServer, 'listening');
+  const { port } = httpServer.address() as AddressInfo;
   return {
     port,
     url: `http://${listenAddress}:${port}/#token=${token}`,
     close: async () => {
-      for (const webSocket of sockets.clients) webSocket.close(1001, 'The backend is shutting down.');
-      const closed = once(server, 'close');
-      server.close();
-      server.closeAllConnections();
-      for (const webSocket of sockets.clients) webSocket.terminate();
+      for (const webSocket of webSocketServer.clients) webSocket.close(1001, 'The backend is shutting down.');
+      const closed = once(httpServer, 'close');
+      httpServer.close();
+      httpServer.closeAllConnections();
+      for (const webSocket of webSocketServer.clients) webSocket.terminate();
       await closed;
     },
   };
 }
 
-function sendError(response: ServerResponse, status: number, text: string): void {
-  const type = text === '' ? {} : { 'content-type': 'text/plain; charset=utf-8' };
-  response.writeHead(status, { ...securityHeaders, ...type, ...(status === 405 ? { allow: 'GET' } : {}) });
-  response.end(text);
+function sendError(response: ServerResponse, status: number, body: string): void {
+  const contentTypeHeader = body === '' ? {} : { 'content-type': 'text/plain; charset=utf-8' };
+  response.writeHead(status, { ...securityHeaders, ...contentTypeHeader, ...(status === 405 ? { allow: 'GET' } : {}) });
+  response.end(body);
 }
 
 /** Disconnects a client that stops responding without closing the connection, e.g. because its computer sleeps. */

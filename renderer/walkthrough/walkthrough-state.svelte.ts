@@ -26,38 +26,39 @@ const walkthroughWords = words.walkthrough;
 interface WalkthroughStateDependencies {
   readonly firstSteps: { dismiss(): void };
   /** Types into one of a node's terminals. */
-  typeInto(node: string, command: string, busy?: readonly string[]): void;
+  typeInto(node: string, command: string, busyTerminalKeys?: readonly string[]): void;
   /** Shows a terminal of a node. `key` selects one, if the node has several. */
   showShell(node: string, key?: string | null): void;
 }
 
 /**
  * The state of the open lab's walkthrough: what its pane shows, and the handlers for the pane's buttons and commands.
- * A step offers two kinds of command. A shell command is typed into a node's terminal (`type`). A `quorate` command,
- * called an action here, is run by the backend after any confirmation (`run`).
- * The view's `work` is what Quorate is doing for the learner, if anything: "Do it for me" (`solve`), which performs the
- * current step, or a `jump`, which restores the lab to the start of a step.
+ *
+ * A step offers two kinds of command. A shell command is typed into a node's terminal. A `quorate` command (a
+ * `LabAction`) is run by the backend.
+ *
+ * The view's `work` is what Quorate is doing for the learner, if anything: performing the current step ("Do it for
+ * me"), or restoring the lab to the start of a step (a jump).
  */
 export class WalkthroughState {
   #view = $state.raw<WalkthroughView | null>(null);
   #isOpen = $state(true);
   #pointerTarget = $state.raw<PointerTarget | null>(null);
   /**
-   * What a terminal was last shown for. Each reason shows a terminal only once, so that the learner can then switch to
-   * another. `step` is the id of the step whose beginning showed one, and `typing` identifies the terminal in which "Do
-   * it for me" was typing. Each is `''` if there was none.
+   * The step whose beginning last showed a terminal, and the terminal in which "Do it for me" was last seen typing.
+   * Each is `''` if there is none. They make a terminal appear only once, so that the learner can then switch to
+   * another.
    */
-  readonly #terminalShownFor = { step: '', typing: '' };
+  readonly #lastShown = { stepId: '', typingTerminalId: '' };
   /**
-   * The ids of the runs that the walkthrough started. The pane shows their progress, so they get no progress card of
-   * their own.
+   * The ids of the runs that the walkthrough started. The pane shows their progress, so they get no panel of their own.
    */
-  readonly #ownRuns = new SvelteSet<string>();
+  readonly #ownRunIds = new SvelteSet<string>();
 
   constructor(
     private readonly shell: Shell,
     private readonly lab: LabState,
-    private readonly parts: WalkthroughStateDependencies,
+    private readonly dependencies: WalkthroughStateDependencies,
     private readonly storage: Storage,
   ) {
     this.#isOpen = readStored(storage, lab.name, 'walkthrough', v.boolean()) ?? true;
@@ -78,9 +79,9 @@ export class WalkthroughState {
 
   #applyView(view: WalkthroughView | null): void {
     const runId = view?.work?.runId ?? null;
-    if (runId !== null) this.#ownRuns.add(runId);
+    if (runId !== null) this.#ownRunIds.add(runId);
     // Dismiss the app's first-steps guide, because a user who does a walkthrough needs no second introduction.
-    if (view !== null && this.#view === null) this.parts.firstSteps.dismiss();
+    if (view !== null && this.#view === null) this.dependencies.firstSteps.dismiss();
     this.#view = view;
   }
 
@@ -100,7 +101,7 @@ export class WalkthroughState {
 
   /** Whether a run belongs to the walkthrough. */
   ownsRun(runId: string): boolean {
-    return this.#ownRuns.has(runId);
+    return this.#ownRunIds.has(runId);
   }
 
   show(isOpen: boolean): void {
@@ -108,7 +109,10 @@ export class WalkthroughState {
     writeStored(this.storage, this.lab.name, 'walkthrough', isOpen);
   }
 
-  /** The part of the lab that the hovered or focused words of the step's text refer to, or null. */
+  /**
+   * The part of the lab to point at, while the learner hovers over or focuses words in the step's text that refer to
+   * it.
+   */
   get pointerTarget(): PointerTarget | null {
     return this.#pointerTarget;
   }
@@ -144,24 +148,28 @@ export class WalkthroughState {
     if (view === null || view.waiting || view.end !== null) return;
     const { work, step, firstNode } = view;
     const typingTerminal = work?.terminal;
-    const terminalKey = typingTerminal === undefined ? '' : `${typingTerminal.node} ${typingTerminal.key ?? ''}`;
-    if (typingTerminal !== undefined && terminalKey !== this.#terminalShownFor.typing)
-      untrack(() => this.parts.showShell(typingTerminal.node, typingTerminal.key));
-    this.#terminalShownFor.typing = terminalKey;
+    const typingTerminalId = typingTerminal === undefined ? '' : `${typingTerminal.node} ${typingTerminal.key ?? ''}`;
+    if (typingTerminal !== undefined && typingTerminalId !== this.#lastShown.typingTerminalId)
+      untrack(() => this.dependencies.showShell(typingTerminal.node, typingTerminal.key));
+    this.#lastShown.typingTerminalId = typingTerminalId;
     // A jump restarts its step, so that step's terminal must be shown again.
-    if (work?.kind === 'jump') this.#terminalShownFor.step = '';
-    if (work !== null || this.#terminalShownFor.step === step.id) return;
-    this.#terminalShownFor.step = step.id;
-    if (firstNode !== null) untrack(() => this.parts.showShell(firstNode));
+    if (work?.kind === 'jump') this.#lastShown.stepId = '';
+    if (work !== null || this.#lastShown.stepId === step.id) return;
+    this.#lastShown.stepId = step.id;
+    if (firstNode !== null) untrack(() => this.dependencies.showShell(firstNode));
   }
 
-  /** Types a command into the terminal of its node. @param enter whether to press Enter too */
-  async type({ id }: CommandBlock, enter: boolean): Promise<void> {
+  /** Types a command into the terminal of its node. */
+  async type({ id }: CommandBlock, pressesEnter: boolean): Promise<void> {
     const filledCommand = await this.shell.attempt(
       this.shell.client.call('walkthrough.fill', { lab: this.lab.name, command: id }),
     );
     if (filledCommand !== undefined)
-      this.parts.typeInto(filledCommand.node, buildKeystrokes(filledCommand.text, enter), filledCommand.busy);
+      this.dependencies.typeInto(
+        filledCommand.node,
+        buildKeystrokes(filledCommand.text, pressesEnter),
+        filledCommand.busy,
+      );
   }
 
   /** Returns the title of an action, e.g. `Kill node-1`. */
@@ -175,13 +183,13 @@ export class WalkthroughState {
   /** Whether an action needs confirmation, because it can break something. */
   needsConfirmation(action: LabAction): boolean {
     const { liveView } = this.lab;
-    // Not null if the action brings nodes back, e.g. by starting or reconnecting them.
+    // A comeback remedy brings nodes back, e.g. by starting or reconnecting them. Null for any other action.
     const comebackRemedy = findComebackRemedy(action, liveView);
-    // The empty list stands for the recipe's actions. They play no part in the risk of a remedy that names nodes.
+    // The recipe's actions play no part in the risk of a remedy that names nodes.
     const risksSecondPrimary =
       liveView !== null &&
       comebackRemedy !== null &&
-      findRemedySecondPrimaryRisk(liveView, comebackRemedy, []) !== null;
+      findRemedySecondPrimaryRisk(liveView, comebackRemedy, /* recipe's actions */ []) !== null;
     if (risksSecondPrimary) return true;
     if (action.verb === 'node') return isDisruptiveAction(action.action);
     const harmlessVerbs = ['add-member', 'capture', 'heal'];
@@ -192,18 +200,20 @@ export class WalkthroughState {
   async run({ id, action }: CommandBlock): Promise<void> {
     if (action === null) return;
     const resolvedAction = resolveActionNode(action, this.lab.liveView);
-    // An action that brings nodes back can create a second primary. If it would, `check` asks the user, and returns
-    // `agreed` or `no`. A user who has agreed is not asked again below.
-    const comebackRemedy = resolvedAction && findComebackRemedy(resolvedAction, this.lab.liveView);
+    // An action that brings nodes back can create a second primary. If this one would, the user is asked here, and
+    // after agreeing is not asked again below.
+    const comebackRemedy = resolvedAction === null ? null : findComebackRemedy(resolvedAction, this.lab.liveView);
     const riskDecision =
-      comebackRemedy &&
-      (await new RemedyRunner(this.shell).check(this.lab.name, comebackRemedy, this.getActionTitle(action)));
+      comebackRemedy === null
+        ? null
+        : await new RemedyRunner(this.shell).check(this.lab.name, comebackRemedy, this.getActionTitle(action));
     if (riskDecision === 'no') return;
     const mustConfirm = riskDecision !== 'agreed' && this.needsConfirmation(resolvedAction ?? action);
     if (mustConfirm) {
       // If the action's node could not be resolved, nothing can be forecast.
       const viewForForecast = resolvedAction === null ? null : this.lab.liveView;
-      if (!(await this.shell.questions.ask(this.#buildQuestion(resolvedAction ?? action, id, viewForForecast)))) return;
+      const question = this.#buildQuestion(resolvedAction ?? action, id, viewForForecast);
+      if (!(await this.shell.questions.ask(question))) return;
     }
     // Leave the flight recorder's past, so that the user sees the effect.
     this.lab.past.returnToLive();
@@ -213,24 +223,24 @@ export class WalkthroughState {
   /**
    * Builds the confirmation for an action. A fault or a promotion gets a forecast of its effects, and any other action
    * gets its help text.
-   * @param id the id of the command that has the action
    * @param view the lab's view, or null if nothing can be forecast
    */
-  #buildQuestion(action: LabAction, id: string, view: LabView | null): ConfirmationQuestion {
+  #buildQuestion(action: LabAction, commandId: string, view: LabView | null): ConfirmationQuestion {
     if (action.verb === 'node' && isDisruptiveAction(action.action) && action.node !== null && view !== null)
       return buildFaultConfirmation(view, action.node, action.action, { lines: this.lab.nodeLines, measured: false });
     const recipeAction =
       action.verb === 'do' ? this.lab.recipe?.actions.find((offered) => offered.id === action.id) : undefined;
-    // A fact is a row of the dialog: a label and a text.
-    const commandFact = [walkthroughWords.ownCommand, `\`${this.#view?.commands[id]?.line ?? ''}\``] as const;
-    const promotion = view && buildPromotionQuestion(view, action, recipeAction?.promotes, this.getActionTitle(action));
-    if (promotion !== null) return { ...promotion, facts: [commandFact] };
+    // A row of the dialog, with a label and a text.
+    const commandRow = [walkthroughWords.ownCommand, `\`${this.#view?.commands[commandId]?.line ?? ''}\``] as const;
+    const promotionQuestion =
+      view === null ? null : buildPromotionQuestion(view, action, recipeAction?.promotes, this.getActionTitle(action));
+    if (promotionQuestion !== null) return { ...promotionQuestion, facts: [commandRow] };
     return {
       title: `${this.getActionTitle(action)}?`,
       lead: recipeAction?.help ?? walkthroughWords.actionLead[action.verb],
       facts: [
         ...(recipeAction?.loses === undefined ? [] : [[walkthroughWords.loses, recipeAction.loses] as const]),
-        commandFact,
+        commandRow,
       ],
       cancelTitle: words.common.cancel,
       confirmTitle: walkthroughWords.act,
@@ -243,24 +253,26 @@ export class WalkthroughState {
   }
 
   /** Shows another step. Changes nothing in the lab. */
-  showStep(step: number): void {
-    void this.shell.attempt(this.shell.client.call('walkthrough.show', { lab: this.lab.name, step }));
+  showStep(stepIndex: number): void {
+    void this.shell.attempt(this.shell.client.call('walkthrough.show', { lab: this.lab.name, step: stepIndex }));
   }
 
   /** After confirmation, restores the lab to its state at the start of a step. */
-  async jump(step: number): Promise<void> {
+  async jump(stepIndex: number): Promise<void> {
     const view = this.#view;
-    const target = view?.steps[step];
-    if (view === null || target === undefined) return;
+    const targetStep = view?.steps[stepIndex];
+    if (view === null || targetStep === undefined) return;
+    const isCurrentStep = stepIndex === view.at;
     const agreed = await this.shell.questions.ask({
-      title: step === view.at ? walkthroughWords.restartTitle : walkthroughWords.jumpTitle(step + 1),
-      lead: (target.saved ? walkthroughWords.jumpLead : walkthroughWords.jumpLeadSlow)(target.title),
+      title: isCurrentStep ? walkthroughWords.restartTitle : walkthroughWords.jumpTitle(stepIndex + 1),
+      lead: (targetStep.saved ? walkthroughWords.jumpLead : walkthroughWords.jumpLeadSlow)(targetStep.title),
       cancelTitle: words.common.cancel,
       confirmTitle: walkthroughWords.jumpGo,
       danger: true,
     });
     // Ignore a failure here, because the pane shows the error.
-    if (agreed) await this.shell.client.call('walkthrough.jump', { lab: this.lab.name, step }).catch(() => undefined);
+    if (agreed)
+      await this.shell.client.call('walkthrough.jump', { lab: this.lab.name, step: stepIndex }).catch(() => undefined);
   }
 
   /** Has Quorate perform the current step ("Do it for me"). */

@@ -29,7 +29,7 @@ export interface ConnectionQuality {
   readonly loss: number;
 }
 
-/** Milliseconds that a percent of loss adds to a request, through the retransmissions of TCP. */
+/** The milliseconds that one percent of loss adds to a request, through the retransmissions of TCP. */
 const delayPerLossPercentMs = 30;
 /** Kilobits of a large request, e.g. a login with certificates. */
 const largeRequestKbit = 64;
@@ -41,26 +41,26 @@ const estimateDelayMs = ({ delayMs, jitterMs = 0, loss, rateKbit = Infinity }: L
   loss === 100 ? 0 : 2 * (delayMs + jitterMs) + loss * delayPerLossPercentMs + (1000 * largeRequestKbit) / rateKbit;
 
 /**
- * An index of a lab's link faults by sender and receiver, which answers whether two nodes are cut off or slow. A
- * partition of 50 nodes has more than a thousand faults.
+ * An index of a lab's link faults by sender and receiver, which tells whether the link between two nodes is cut or
+ * slow. An index is needed because a partition of 50 nodes has more than a thousand faults.
  */
 export class KnownLinks {
   readonly all: readonly LabLink[];
-  /** The role of the network that databases use. */
+  /** The role of the network that databases use, e.g. `mgmt`. */
   readonly mainNetwork: string | undefined;
   /** About how many milliseconds the worst link that is not cut adds to a request and its response. */
   readonly slowestMs: number;
-  readonly #bySender = new Map<string, Map<string, LabLink[]>>();
+  readonly #faultsBySenderAndReceiver = new Map<string, Map<string, LabLink[]>>();
 
   constructor(readonly lab: LinkedLab) {
     this.all = listLabLinks(lab);
     const firstNetwork = lab.nodes[0]?.addresses[0]?.network;
     this.mainNetwork = (lab.networks.find(({ name }) => name === firstNetwork) ?? lab.networks[0])?.role;
-    this.slowestMs = this.all.reduce((most, link) => Math.max(most, estimateDelayMs(link)), 0);
+    this.slowestMs = this.all.reduce((highest, link) => Math.max(highest, estimateDelayMs(link)), 0);
     for (const link of this.all) {
-      const byReceiver = this.#bySender.get(link.from) ?? new Map<string, LabLink[]>();
+      const byReceiver = this.#faultsBySenderAndReceiver.get(link.from) ?? new Map<string, LabLink[]>();
       byReceiver.set(link.to, [...(byReceiver.get(link.to) ?? []), link]);
-      this.#bySender.set(link.from, byReceiver);
+      this.#faultsBySenderAndReceiver.set(link.from, byReceiver);
     }
   }
 
@@ -69,7 +69,7 @@ export class KnownLinks {
    * @param traffic the port and network; by default the network of the databases
    */
   getQuality(a: string, b: string, traffic: TrafficSelector = {}): ConnectionQuality {
-    const [there, back] = [this.#quality(a, b, traffic), this.#quality(b, a, traffic)];
+    const [there, back] = [this.#getOneWayQuality(a, b, traffic), this.#getOneWayQuality(b, a, traffic)];
     return { roundTripMs: there.delayMs + back.delayMs, loss: Math.max(there.loss, back.loss) };
   }
 
@@ -80,12 +80,14 @@ export class KnownLinks {
 
   /** Whether packets from `from` are late or some are lost, but not all. */
   isSlow(from: string, to: string, traffic: TrafficSelector = {}): boolean {
-    const { delayMs, loss, rateKbit } = this.#quality(from, to, traffic);
+    const { delayMs, loss, rateKbit } = this.#getOneWayQuality(from, to, traffic);
     return loss < 100 && (delayMs > 0 || loss > 0 || rateKbit !== null);
   }
 
-  #quality(from: string, to: string, { network = this.mainNetwork, port }: TrafficSelector): LinkQuality {
-    return combineLinkFaults(listLinkFaults(this.#bySender.get(from)?.get(to) ?? [], from, to, { network, port }));
+  #getOneWayQuality(from: string, to: string, { network = this.mainNetwork, port }: TrafficSelector): LinkQuality {
+    return combineLinkFaults(
+      listLinkFaults(this.#faultsBySenderAndReceiver.get(from)?.get(to) ?? [], from, to, { network, port }),
+    );
   }
 }
 

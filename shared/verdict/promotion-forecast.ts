@@ -10,8 +10,8 @@ export interface PromotionRequest {
   readonly node: string;
   readonly promotes: PromotionBehaviour;
   /**
-   * The action's settings. `others: false` leaves all other servers as they are, and `database` can name the only
-   * database to promote.
+   * The action's settings. With `others: false`, the action leaves all other servers as they are. With `database`, it
+   * promotes only that database.
    */
   readonly settings: Readonly<Record<string, Setting>>;
   /** The nodes on the other side of a partition. */
@@ -35,29 +35,31 @@ export interface PromotionForecast {
   readonly comparedNodes: readonly string[];
 }
 
-const responds = ({ answers, leads }: Replica) => answers && leads !== null;
+const respondsWithRole = ({ answers, leads }: Replica) => answers && leads !== null;
 const listNodeNames = (replicas: readonly Replica[]) => replicas.map(({ node }) => node);
 const unique = <T>(items: readonly T[]) => [...new Set(items)];
 
 /** Whether a replica is cut off from all other responding replicas, while those can still reach each other. */
 export function isCutOffAlone({ replicas }: DatabaseView, node: string): boolean {
-  const others = replicas.filter((one) => one.node !== node && responds(one));
+  const others = replicas.filter((one) => one.node !== node && respondsWithRole(one));
   const othersReachEachOther = others.some((a) => others.some((b) => a !== b && !isCutFrom(a, b.node)));
   return othersReachEachOther && others.every((one) => isCutFrom(one, node));
 }
 
 /**
- * Predicts what a manual promotion would do to each node, and whether it would cause split brain. Returns null for a
- * lab without a manually promoted database.
- * It first rules out a promotion that would do nothing or be refused. Then it predicts, for each database, what becomes
- * of the old primaries and which followers will follow the promoted node.
+ * Predicts what a manual promotion would do to each node, and whether it would cause split brain. Returns null if the
+ * lab has no database with manual failover. It first rules out a promotion that would do nothing or be refused. Then it
+ * predicts, for each database, what becomes of the old primaries and which followers will follow the promoted node.
  */
 export function forecastPromotion(
   databases: readonly DatabaseView[],
   promotion: PromotionRequest,
 ): PromotionForecast | null {
   const { node, settings } = promotion;
-  const manualDatabases = databases.filter((one) => !hasVotes(one) && one.promotedBy === undefined);
+  const manualDatabases = databases.filter((one) => {
+    const hasFailoverManager = one.promotedBy !== undefined;
+    return !hasVotes(one) && !hasFailoverManager;
+  });
   const namedDatabases = manualDatabases.filter(({ id }) => id === settings['database']);
   const selectedDatabases = namedDatabases.length > 0 ? namedDatabases : manualDatabases;
   const [firstDatabase] = selectedDatabases;
@@ -71,38 +73,38 @@ export function forecastPromotion(
     comparedNodes: [],
   });
   const candidateReplicas = selectedDatabases.map(({ replicas }) => replicas.find((one) => one.node === node));
-  if (candidateReplicas.some((one) => one === undefined || !responds(one)))
+  if (candidateReplicas.some((one) => one === undefined || !respondsWithRole(one)))
     return withoutEffects(`${node} has no server that responds, so it cannot be promoted.`);
   const databasesToPromote = selectedDatabases.filter((_, index) => candidateReplicas[index]?.leads !== true);
   if (databasesToPromote.length === 0) return withoutEffects(`${node} is already ${theActive}.`);
-  if (replacesOthers(promotion) && databasesToPromote.some((database) => isCutOffAlone(database, node)))
+  if (reconfiguresOthers(promotion) && databasesToPromote.some((database) => isCutOffAlone(database, node)))
     return withoutEffects(`${node} is cut off, so no other server could follow it. The promotion will be refused.`);
   const forecasts = databasesToPromote.map((database) => forecastDatabase(database, promotion));
-  const splits = unique(forecasts.flatMap((one) => one.splits));
+  const splitBrainReasons = unique(forecasts.flatMap((one) => one.splitBrainReasons));
   return {
     lead: `${node} becomes ${theActive} of ${formatList(databasesToPromote.map(({ short }) => short))}.`,
     effects: unique(forecasts.flatMap((one) => one.effects)),
-    splitBrainWarning: splits.length === 0 ? null : splits.join(' '),
+    splitBrainWarning: splitBrainReasons.length === 0 ? null : splitBrainReasons.join(' '),
     leftBehind: unique(forecasts.flatMap((one) => one.leftBehind)),
-    comparedNodes: unique(forecasts.flatMap((one) => one.compared)),
+    comparedNodes: unique(forecasts.flatMap((one) => one.comparedNodes)),
   };
 }
 
 const leavesOthersUnchanged = ({ settings }: PromotionRequest) => String(settings['others']) === 'false';
-// Whether the promotion demotes or kills old primaries and redirects the followers. `promotes.ends` lists the states
-// (responding, paused, hung) in which the action demotes or kills an old primary.
-const replacesOthers = (promotion: PromotionRequest) =>
+// Whether the promotion demotes or kills old primaries, and redirects the followers. `promotes.ends` lists the states
+// of an old primary in which the action does that: responding, paused or hung.
+const reconfiguresOthers = (promotion: PromotionRequest) =>
   promotion.promotes.ends.length > 0 && !leavesOthersUnchanged(promotion);
 
 /** Predicts the effect of the promotion on the other replicas of one database. */
 function forecastDatabase(database: DatabaseView, promotion: PromotionRequest) {
   const { node, beyondPartition } = promotion;
   const others = database.replicas.filter((one) => one.node !== node && one.kind !== 'none');
-  // An unresponsive server whose role is unknown counts as a primary if a follower replicates from that server.
-  const isSource = (name: string) => database.replicas.some(({ sync }) => sync?.node === name);
-  const primaries = others.filter((one) => willReturnAsPrimary(one) ?? isSource(one.node));
-  const oldPrimaryOutcomes = primaries.map((one) => forecastOldPrimary(one, database, promotion));
-  const followers = others.filter((one) => responds(one) && !primaries.includes(one));
+  // A server whose role is unknown counts as a primary if a follower replicates from it.
+  const isReplicationSource = (name: string) => database.replicas.some(({ sync }) => sync?.node === name);
+  const oldPrimaries = others.filter((one) => willReturnAsPrimary(one) ?? isReplicationSource(one.node));
+  const oldPrimaryOutcomes = oldPrimaries.map((one) => forecastOldPrimary(one, database, promotion));
+  const followers = others.filter((one) => respondsWithRole(one) && !oldPrimaries.includes(one));
   const isReconfigured = (one: Replica) => !leavesOthersUnchanged(promotion) && !beyondPartition.includes(one.node);
   const followingNodes = listNodeNames(
     followers.filter((one) => isReconfigured(one) && one.cut !== true && !isCutFrom(one, node)),
@@ -111,27 +113,29 @@ function forecastDatabase(database: DatabaseView, promotion: PromotionRequest) {
   const notFollowingVerb = leavesOthersUnchanged(promotion)
     ? 'will not follow'
     : plural(notFollowingNodes.length, 'has no link to', 'have no link to');
-  const reconfiguredPrimaries = primaries.filter((one) => responds(one) && isReconfigured(one));
+  const reconfiguredPrimaries = oldPrimaries.filter((one) => respondsWithRole(one) && isReconfigured(one));
   return {
-    splits: oldPrimaryOutcomes.flatMap(({ text, splits }) => (splits ? [text] : [])),
+    splitBrainReasons: oldPrimaryOutcomes.filter(({ isSplitBrain }) => isSplitBrain).map(({ text }) => text),
     effects: [
-      ...oldPrimaryOutcomes.flatMap(({ text, splits }) => (splits ? [] : [text])),
-      ...(followingNodes.length === 0 || !replacesOthers(promotion)
+      ...oldPrimaryOutcomes.filter(({ isSplitBrain }) => !isSplitBrain).map(({ text }) => text),
+      ...(followingNodes.length === 0 || !reconfiguresOthers(promotion)
         ? []
         : [`${formatList(followingNodes)} will follow ${node}.`]),
       ...(notFollowingNodes.length === 0 ? [] : [`${formatList(notFollowingNodes)} ${notFollowingVerb} ${node}.`]),
     ],
-    leftBehind: primaries.filter((one) => !responds(one)).map((one) => describeMissingWrites(one.node, node)),
+    leftBehind: oldPrimaries
+      .filter((one) => !respondsWithRole(one))
+      .map((one) => describeMissingWrites(one.node, node)),
     // The guard compares the promoted node with the responding old primaries that the promotion reconfigures. If there
     // are none, it compares it with the followers that the promotion reconfigures.
-    compared: listNodeNames(
+    comparedNodes: listNodeNames(
       reconfiguredPrimaries.length > 0 ? reconfiguredPrimaries : followers.filter(isReconfigured),
     ),
   };
 }
 
-const describeMissingWrites = (oldPrimary: string, node: string) =>
-  `Writes that ${oldPrimary} has not replicated stay on it, and will be missing on ${node}.`;
+const describeMissingWrites = (oldPrimary: string, promotedNode: string) =>
+  `Writes that ${oldPrimary} has not replicated stay on it, and will be missing on ${promotedNode}.`;
 
 /**
  * Describes what becomes of an old primary, and whether that is split brain. The cases are: it is down; the promotion
@@ -141,36 +145,40 @@ function forecastOldPrimary(
   oldPrimary: Replica,
   database: DatabaseView,
   promotion: PromotionRequest,
-): { text: string; splits: boolean } {
+): { text: string; isSplitBrain: boolean } {
   const { node, beyondPartition, promotes } = promotion;
   const { theActive, backup } = getRolePhrases(database);
-  const missingWrites = describeMissingWrites(oldPrimary.node, node);
-  const noSplit = (text: string) => ({ text, splits: false });
-  const split = (text: string) => ({ text: `${text} ${missingWrites}`, splits: true });
+  const missingWritesSentence = describeMissingWrites(oldPrimary.node, node);
+  const outcomeWithoutSplit = (text: string) => ({ text, isSplitBrain: false });
+  const outcomeWithSplit = (text: string) => ({ text: `${text} ${missingWritesSentence}`, isSplitBrain: true });
   if (oldPrimary.kind === 'gone' || oldPrimary.kind === 'stopped')
-    return noSplit(
-      `${oldPrimary.node}, which was ${theActive}, is down. ${missingWrites} Bring it back as a ${backup} afterwards.`,
+    return outcomeWithoutSplit(
+      `${oldPrimary.node}, which was ${theActive}, is down. ${missingWritesSentence} Bring it back as a ${backup} afterwards.`,
     );
-  const runningState = responds(oldPrimary) ? 'responding' : 'hung';
+  const runningState = respondsWithRole(oldPrimary) ? 'responding' : 'hung';
   const state = oldPrimary.kind === 'frozen' ? 'paused' : runningState;
   const isBeyondPartition = beyondPartition.includes(oldPrimary.node);
   const isDemotedOrKilled = !isBeyondPartition && !leavesOthersUnchanged(promotion) && promotes.ends.includes(state);
   if (isDemotedOrKilled) {
-    if (state === 'paused') return noSplit(`${oldPrimary.node} is paused, and is killed first. ${missingWrites}`);
-    if (state === 'hung') return noSplit(`The server on ${oldPrimary.node} does not respond, and is killed first.`);
+    if (state === 'paused')
+      return outcomeWithoutSplit(`${oldPrimary.node} is paused, and is killed first. ${missingWritesSentence}`);
+    if (state === 'hung')
+      return outcomeWithoutSplit(`The server on ${oldPrimary.node} does not respond, and is killed first.`);
     const afterwards =
       oldPrimary.cut === true || isCutFrom(oldPrimary, node) ? `but has no link to ${node}` : `and will follow ${node}`;
-    return noSplit(`${oldPrimary.node} stops taking writes first, ${afterwards}.`);
+    return outcomeWithoutSplit(`${oldPrimary.node} stops taking writes first, ${afterwards}.`);
   }
   if (state === 'paused')
-    return noSplit(
-      `${oldPrimary.node} is paused, and keeps its role. ${missingWrites} Do not resume it: bring it back as a ${backup}.`,
+    return outcomeWithoutSplit(
+      `${oldPrimary.node} is paused, and keeps its role. ${missingWritesSentence} Do not resume it: bring it back as a ${backup}.`,
     );
   if (isBeyondPartition)
-    return split(`${oldPrimary.node} is beyond the partition and stays ${theActive} there, so the lab will be split.`);
+    return outcomeWithSplit(
+      `${oldPrimary.node} is beyond the partition and stays ${theActive} there, so the lab will be split.`,
+    );
   if (leavesOthersUnchanged(promotion))
-    return split(`${oldPrimary.node} stays ${theActive}, so the lab will be split.`);
-  return split(
+    return outcomeWithSplit(`${oldPrimary.node} stays ${theActive}, so the lab will be split.`);
+  return outcomeWithSplit(
     `${oldPrimary.node} is still ${theActive}. Unless the steps of the recipe demote it, the lab will be split.`,
   );
 }

@@ -12,9 +12,9 @@ import type { RecipeInfo } from '../../../shared/model/recipe.ts';
 export interface HeadlineWithRepairs {
   /** Whether clients can write, and which nodes the lab can lose now. */
   readonly verdict: VerdictSummary;
-  /** The text of `verdict`, as shown to the user. */
+  /** The same facts in the words that the user sees. */
   readonly headline: Pick<Verdict, 'text' | 'detail' | 'mark'>;
-  /** Alternative ways to repair the lab. The one that loses the least data is first. */
+  /** Alternative ways to repair the lab, each by one remedy. The one that loses the least data is first. */
   readonly repairs: readonly {
     /** The command line that applies the remedy. */
     readonly command: string;
@@ -42,7 +42,8 @@ export function formatHeadlineWithRepairs({ headline, repairs }: HeadlineWithRep
     ...repairs.flatMap(({ command, remedy }, index) => {
       const label = index === 0 ? 'fix' : ' or';
       // A remedy of the kind `type` is a command that the user types in a node's shell.
-      const location = remedy.do === 'type' && remedy.node === undefined ? 'on any member, ' : '';
+      const runsOnAnyMember = remedy.do === 'type' && remedy.node === undefined;
+      const location = runsOnAnyMember ? 'on any member, ' : '';
       return [`  ${label}: ${location}${command}`, ...('caution' in remedy ? [`       ${remedy.caution}`] : [])];
     }),
   ];

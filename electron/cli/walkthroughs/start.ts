@@ -9,6 +9,7 @@ import { withApproval, type ApprovalOptions } from '../recipes/approve.ts';
 
 /** Runs `quorate walkthrough list`: prints the built-in walkthroughs, with the user's progress. */
 export async function listWalkthroughs(cli: CliContext): Promise<void> {
+  // Have the backend check the engine's health now.
   await cli.client.call('engine.look', {});
   const cards = await awaitFirstValue(cli, 'walkthroughs', {}, { what: 'the list of walkthroughs' });
   printResult(cli, 'walkthroughs', cards, () =>
@@ -32,16 +33,21 @@ export async function listWalkthroughs(cli: CliContext): Promise<void> {
  */
 export async function startWalkthrough(
   cli: CliContext,
-  target: string,
+  nameOrPath: string,
   options: ApprovalOptions & { readonly lab?: string },
 ): Promise<void> {
-  const name = isUserWalkthroughPath(target) ? resolve(target) : target;
-  const hostRights = isUserWalkthroughPath(name) && (await askForConsent(cli, name, options));
+  const name = isUserWalkthroughPath(nameOrPath) ? resolve(nameOrPath) : nameOrPath;
+  const getsHostRights = isUserWalkthroughPath(name) && (await askForConsent(cli, name, options));
   await requireEngine(cli);
-  const request = { name, confirmed: true, hostRights, ...(options.lab === undefined ? {} : { lab: options.lab }) };
+  const request = {
+    name,
+    confirmed: true,
+    hostRights: getsHostRights,
+    ...(options.lab === undefined ? {} : { lab: options.lab }),
+  };
   const { lab, runId } = await withApproval(cli, options, () => cli.client.call('walkthrough.start', request));
   if (runId !== null) await followRun(cli, runId, { keep: false, lines: false });
-  // Wait until the backend has taken the snapshot of the first step, which the exit of this process would interrupt.
+  // Wait until the backend has taken the snapshot of the first step. Exiting earlier would interrupt that.
   const view = await awaitFirstValue(
     cli,
     'walkthrough',
@@ -59,17 +65,20 @@ export async function startWalkthrough(
 }
 
 /**
- * Asks for consent to a walkthrough file, and returns whether it gets rights over the host. An invalid file is not
- * handled here, because starting it fails.
+ * Asks for consent to a walkthrough file, and returns whether it gets rights over the host. For an invalid file it
+ * returns false without asking, since starting that file fails anyway.
  */
 async function askForConsent(cli: CliContext, name: string, options: ApprovalOptions & { readonly lab?: string }) {
   const file = await awaitFirstValue(cli, 'walkthroughFile', { name }, { what: name });
   if (file.walkthrough === null) return false;
   const { lab } = options;
   if (lab !== undefined) await requireEngine(cli);
-  const existing = lab === undefined ? null : (await cli.client.call('lab.inspect', { lab })).request;
-  const hostRights = await requireWalkthroughConsent(cli, file, 'Start it?', { ...options, existing });
-  // Skip the first lab: it may exist already, and otherwise `walkthrough.start` asks for its approval.
+  const existingLabRequest = lab === undefined ? null : (await cli.client.call('lab.inspect', { lab })).request;
+  const getsHostRights = await requireWalkthroughConsent(cli, file, 'Start it?', {
+    ...options,
+    existing: existingLabRequest,
+  });
+  // The first lab needs no approval here: either it exists already, or `walkthrough.start` asks for it.
   await approveRecipes(cli, file.labs?.slice(1), options);
-  return hostRights;
+  return getsHostRights;
 }

@@ -10,23 +10,27 @@ const disagreementDebounceMs = 1000;
 
 /** Returns a warning if nodes have named different leaders for too long. */
 export function disagreementWarnings(database: DatabaseView, hasPersisted: HasPersisted): readonly Warning[] {
-  const sentence = getQuorum(database).disagreement;
-  if (sentence === null || !hasPersisted(`${database.id} disagreement`, disagreementDebounceMs)) return [];
-  return [{ code: 'database/disagreement', message: sentence, database: database.id }];
+  const disagreementText = getQuorum(database).disagreement;
+  if (disagreementText === null || !hasPersisted(`${database.id} disagreement`, disagreementDebounceMs)) return [];
+  return [{ code: 'database/disagreement', message: disagreementText, database: database.id }];
 }
 
 /** Builds the warning about a server that belongs to another cluster than the rest of the lab. */
-export const foreignWarning = (lab: string, { id, short }: DatabaseView, { node, clusterId }: Replica): Warning => ({
+export const foreignWarning = (
+  labName: string,
+  { id, short }: DatabaseView,
+  { node, clusterId }: Replica,
+): Warning => ({
   code: 'replica/foreign',
   message: `${short} on ${node} is in another cluster${clusterId === null ? '' : ` (ID ${clusterId})`}. The other nodes never see what clients write to it.`,
-  ...advise(lab, 'Save what you need from it, then replace it', { do: 'replace-member', node, force: true }),
+  ...advise(labName, 'Save what you need from it, then replace it', { do: 'replace-member', node, force: true }),
   node,
   database: id,
 });
 
-/** Returns a {@link foreignWarning} for each server of another cluster. */
-export const foreignWarnings = (lab: string, database: DatabaseView): readonly Warning[] =>
-  database.replicas.filter(({ foreign }) => foreign === true).map((one) => foreignWarning(lab, database, one));
+/** Returns a {@link buildForeignClusterWarning} for each server of another cluster. */
+export const foreignWarnings = (labName: string, database: DatabaseView): readonly Warning[] =>
+  database.replicas.filter(({ foreign }) => foreign === true).map((one) => foreignWarning(labName, database, one));
 
 /** Returns a warning for each server that responds, but is impaired so that it cannot vote. */
 export function listImpairmentWarnings({ id, replicas }: DatabaseView): readonly Warning[] {
@@ -44,10 +48,10 @@ export function listImpairmentWarnings({ id, replicas }: DatabaseView): readonly
 }
 
 /** Builds the advice for a running node that is not a member. */
-export function joinAdvice(lab: string, node: string): AdviceWithRemedy {
-  const remove = quoteRemedy(lab, { do: 'remove-member', node });
+export function joinAdvice(labName: string, node: string): AdviceWithRemedy {
+  const removeCommand = quoteRemedy(labName, { do: 'remove-member', node });
   return {
-    fix: `To let it join: ${quoteRemedy(lab, { do: 'finish' })}. Otherwise: ${remove}`,
+    fix: `To let it join: ${quoteRemedy(labName, { do: 'finish' })}. Otherwise: ${removeCommand}`,
     remedies: [{ do: 'finish' }],
   };
 }
@@ -65,7 +69,7 @@ function describeVoterRepair(node: string, { replicas }: DatabaseView): string |
   if (replica.kind === 'frozen') return `Resume ${node}`;
   if (replica.kind === 'gone') return `Start ${node}`;
   if (!replica.answers) return `Restart ${node}`;
-  // A voter that responds and lists its peers, but is not counted, is not connected to the majority.
+  // A voter that responds and lists its peers, but does not vote, must be disconnected from the majority.
   const isDisconnected = replica.cut === true || replica.cutFrom !== undefined || replica.peers !== undefined;
   return isDisconnected ? `Reconnect ${node} to the others` : null;
 }

@@ -6,7 +6,7 @@ import type { Catalogue } from './catalogue.ts';
 /**
  * Lists the images that are built in advance, without duplicates and in the order of their recipes. Images of recipe
  * folders are never built in advance.
- * @param withUpgrades also list the images to which nodes can be upgraded
+ * @param withUpgrades whether to also list the images to which nodes can be upgraded
  */
 export function listPrebuiltImages(recipes: Catalogue, withUpgrades = false): readonly string[] {
   // Only recipe folders have a version.
@@ -34,14 +34,14 @@ export async function buildImagesInOrder(
       await build(name).catch((error: unknown) => failures.set(name, error));
   };
   await buildFromQueue(names.slice(0, 1));
-  const remaining = names.slice(1);
-  await Promise.all([buildFromQueue(remaining), buildFromQueue(remaining)]);
+  const sharedQueue = names.slice(1);
+  await Promise.all([buildFromQueue(sharedQueue), buildFromQueue(sharedQueue)]);
   return failures;
 }
 
 /**
- * Calls `push` with the state of each recipe's image, at once and after each possible change. If an image could not be
- * built, its error replaces the state. Returns a function that unsubscribes.
+ * Calls `onStates` with the state of each recipe's image, at once and after each possible change. If an image could not
+ * be built, its error replaces the state. Returns a function that unsubscribes.
  * @param subscribeToEngine calls its listener at once and after each change of the engine or the recipes, and returns a
  *   function that unsubscribes
  */
@@ -49,18 +49,18 @@ export function watchImages(
   images: Images,
   recipes: Catalogue,
   subscribeToEngine: (listener: () => void) => () => void,
-  push: (states: Readonly<Record<string, ImageState | WireError>>) => void,
+  onStates: (states: Readonly<Record<string, ImageState | WireError>>) => void,
 ): () => void {
   let latestUpdateId = 0;
   const update = async () => {
     const updateId = ++latestUpdateId;
-    const states = [...recipes.values()].map(async ({ info: { kind }, image, otherImages = [] }) => {
+    const pendingEntries = [...recipes.values()].map(async ({ info: { kind }, image, otherImages = [] }) => {
       const failures = await Promise.all([image, ...otherImages].map((name) => images.failure(name)));
       return [kind, failures.find((failure) => failure !== null) ?? (await images.state(image))] as const;
     });
-    const statesByRecipe = Object.fromEntries(await Promise.all(states));
-    // Skip outdated results: a later request may finish first.
-    if (updateId === latestUpdateId) push(statesByRecipe);
+    const statesByRecipe = Object.fromEntries(await Promise.all(pendingEntries));
+    // Skip an outdated result, since a later update may finish first.
+    if (updateId === latestUpdateId) onStates(statesByRecipe);
   };
   const unsubscribers = [subscribeToEngine(() => void update()), images.onChange(() => void update())];
   return () => {

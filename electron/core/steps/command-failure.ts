@@ -22,37 +22,35 @@ const describeExit = (exitCode: number) =>
 /**
  * Builds the error for a command that ran out of memory, timed out, or had an unexpected exit code. The command's
  * output becomes the detail. The step's `explainFailure` hook can replace the message and add a fix.
- * @param nodeCommand the command as it was planned
- * @param command the record of its execution, in which this also stores the exit code
+ * @param plannedCommand the command as it was planned
+ * @param record the record of its execution. An unexpected exit code is stored in it
  */
 export function buildCommandError(
   step: Pick<StepOf<'commands'>, 'timeout' | 'explainFailure' | 'isCheck'>,
-  nodeCommand: NodeCommand,
-  command: CommandRecord,
+  plannedCommand: NodeCommand,
+  record: CommandRecord,
   result: Pick<ExecResult, 'exitCode' | 'timedOut' | 'outOfMemory'>,
 ): LabError {
-  const detail = command.output;
-  const explained = step.explainFailure?.(detail, nodeCommand, result.timedOut) ?? null;
-  const options = { detail, ...(explained?.fix === undefined ? {} : { fix: explained.fix }) };
+  const { output: detail, on: node } = record;
+  const explanation = step.explainFailure?.(detail, plannedCommand, result.timedOut) ?? null;
+  const options = { detail, ...(explanation?.fix === undefined ? {} : { fix: explanation.fix }) };
   // Leave out the here-document of a command with stdin.
-  const displayLine = nodeCommand.stdin === undefined ? command.line : command.line.split(' <<')[0];
-  if (result.outOfMemory)
-    return createOutOfMemoryError(`\`${displayLine}\``, { node: command.on }, result.exitCode, detail);
+  const displayLine = plannedCommand.stdin === undefined ? record.line : record.line.split(' <<')[0];
+  if (result.outOfMemory) return createOutOfMemoryError(`\`${displayLine}\``, { node }, result.exitCode, detail);
   if (result.timedOut) {
     const seconds = Math.round(step.timeout / 1000);
-    const defaultMessage = `\`${displayLine}\` on ${command.on} did not finish within ${seconds} s.`;
-    return new LabError('command/timeout', explained?.message ?? defaultMessage, options);
+    const defaultMessage = `\`${displayLine}\` on ${node} did not finish within ${seconds} s.`;
+    return new LabError('command/timeout', explanation?.message ?? defaultMessage, options);
   }
-  command.exitCode ??= result.exitCode;
-  // `expectsFailure` marks a command that is expected to fail.
-  const hasSucceededUnexpectedly = nodeCommand.expectsFailure === true && command.exitCode === 0;
+  record.exitCode ??= result.exitCode;
+  const hasSucceededUnexpectedly = plannedCommand.expectsFailure === true && record.exitCode === 0;
   const defaultMessage = hasSucceededUnexpectedly
-    ? `\`${displayLine}\` on ${command.on} was expected to fail, but it succeeded.`
-    : `\`${displayLine}\` on ${command.on} ${describeExit(command.exitCode)}.`;
+    ? `\`${displayLine}\` on ${node} was expected to fail, but it succeeded.`
+    : `\`${displayLine}\` on ${node} ${describeExit(record.exitCode)}.`;
   // A failed precondition check is reported as a refusal of the user's request.
   return new LabError(
     step.isCheck === true ? 'input/invalid' : 'command/failed',
-    explained?.message ?? defaultMessage,
+    explanation?.message ?? defaultMessage,
     options,
   );
 }

@@ -1,16 +1,16 @@
 import type { NodeAccess } from '../node-access.ts';
 
 /**
- * Creates a proxy that forwards each method call to the object that `target` returns at that moment, except for the
- * methods in `overrides`. All methods must be asynchronous, so that an error thrown by `target` becomes a rejection.
+ * Creates a proxy that forwards each method call to the object that `getTarget` returns at that moment, except for the
+ * methods in `overrides`. All methods must be asynchronous, because an error thrown by `getTarget` becomes a rejection.
  * Calling an optional method that the target lacks does nothing.
  */
 export function createForwardingProxy<Service extends object>(
-  target: () => Service,
+  getTarget: () => Service,
   overrides: Partial<Service> = {},
 ): Service {
-  const call = async (name: string, args: readonly unknown[]): Promise<unknown> => {
-    const service = target();
+  const forwardCall = async (name: string, args: readonly unknown[]): Promise<unknown> => {
+    const service = getTarget();
     const method: unknown = Reflect.get(service, name);
     return typeof method === 'function' ? Reflect.apply(method, service, args) : undefined;
   };
@@ -19,7 +19,7 @@ export function createForwardingProxy<Service extends object>(
     get: (_overrides, name) =>
       name in overrides || name === 'then' || typeof name === 'symbol'
         ? Reflect.get(overrides, name)
-        : (...args: readonly unknown[]) => call(name, args),
+        : (...args: readonly unknown[]) => forwardCall(name, args),
   }) as Service;
 }
 

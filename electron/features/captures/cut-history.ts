@@ -5,8 +5,8 @@ import { labelKeys } from '../../engines/labels.ts';
 import type { MessageOrigin } from './decode/tcp-flow.ts';
 
 /**
- * A direction of a link in which all packets are dropped. Without `from`, the receiver is disconnected from the
- * network.
+ * A direction of a link in which all packets are dropped. If `from` is missing, the node `to` is disconnected from the
+ * network, so the sender does not matter.
  */
 interface Cut {
   readonly network: string;
@@ -19,7 +19,7 @@ interface Cut {
  * When a cut existed: the first and last polls of the lab that saw it, and the polls before and after them that did
  * not.
  */
-interface Period {
+interface CutPeriod {
   readonly cut: Cut;
   readonly absentBeforeAt: Millis;
   readonly firstSeenAt: Millis;
@@ -29,31 +29,28 @@ interface Period {
 
 const maxPeriods = 10_000;
 /** How long a cut can be in effect before the engine lists it, and after it stops listing it. */
-const slackMs = 2000;
+const listingDelayMs = 2000;
 
 /**
  * The cut links and disconnected nodes of a lab during a packet capture, used to mark messages as lost. They are only
  * known from polls, so each cut begins and ends somewhere between two polls.
  */
 export class CutHistory {
-  readonly #periods: Period[] = [];
-  #ongoingPeriods = new Map<string, Period>();
-  #lastPollAt = -Infinity;
+  readonly #periods: CutPeriod[] = [];
+  #ongoingPeriods = new Map<string, CutPeriod>();
+  #lastQueriedAt = -Infinity;
 
-  /**
-   * Records the cuts that a poll of the engine found.
-   * @param poll when the engine was queried, and when it responded
-   */
+  /** Records the cuts that a poll of the engine found. */
   recordPoll(found: FoundResources, poll: { readonly from: Millis; readonly to: Millis }): void {
-    const ongoingPeriods = new Map<string, Period>();
+    const ongoingPeriods = new Map<string, CutPeriod>();
     for (const cut of listCuts(found)) {
       const key = JSON.stringify(cut);
       const knownPeriod = this.#ongoingPeriods.get(key);
-      // The engine read its state at some moment during the poll. Each bound uses the end of the poll that claims
-      // least.
+      // The engine read its state at some moment between query and response. The cut certainly existed from the first
+      // poll's response to the last poll's query.
       const period = knownPeriod ?? {
         cut,
-        absentBeforeAt: this.#lastPollAt,
+        absentBeforeAt: this.#lastQueriedAt,
         firstSeenAt: poll.to,
         lastSeenAt: poll.from,
         absentAfterAt: Infinity,
@@ -67,14 +64,14 @@ export class CutHistory {
     }
     for (const [key, period] of this.#ongoingPeriods) if (!ongoingPeriods.has(key)) period.absentAfterAt = poll.to;
     this.#ongoingPeriods = ongoingPeriods;
-    this.#lastPollAt = poll.from;
+    this.#lastQueriedAt = poll.from;
   }
 
   /** Whether a packet was sent into a cut. Returns `maybe` near the cut's beginning or end. */
   covers({ micros, network, from, to, ports }: MessageOrigin): 'yes' | 'maybe' | 'no' {
     const sentAt = micros / 1000;
     const matchingPeriods = this.#periods.filter(({ cut, absentBeforeAt, absentAfterAt }) => {
-      const mayHaveExisted = sentAt >= absentBeforeAt - slackMs && sentAt <= absentAfterAt + slackMs;
+      const mayHaveExisted = sentAt >= absentBeforeAt - listingDelayMs && sentAt <= absentAfterAt + listingDelayMs;
       const matchesSender = cut.from === undefined || cut.from === from;
       const matchesPort = cut.port === undefined || ports.includes(cut.port);
       return mayHaveExisted && cut.network === network && cut.to === to && matchesSender && matchesPort;
@@ -91,11 +88,11 @@ export class CutHistory {
  */
 function listCuts({ nodes, networks: found }: FoundResources): readonly Cut[] {
   const networks = found.map((network) => ({ ...network, role: network.labels[labelKeys.role] ?? network.name }));
-  const links = listLabLinks({ networks }).filter(({ loss }) => loss === 100);
-  const disconnected = networks.flatMap(({ name, role }) =>
+  const cutLinks = listLabLinks({ networks }).filter(({ loss }) => loss === 100);
+  const disconnectedNodes = networks.flatMap(({ name, role }) =>
     nodes
       .filter(({ state, attached }) => state === 'running' && attached.every(({ network }) => network !== name))
       .map(({ node }) => ({ network: role, to: node })),
   );
-  return [...links.map(({ network, from, to, port }) => ({ network, from, to, port })), ...disconnected];
+  return [...cutLinks.map(({ network, from, to, port }) => ({ network, from, to, port })), ...disconnectedNodes];
 }

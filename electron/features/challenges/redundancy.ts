@@ -5,9 +5,11 @@ import type { LabRedundancy } from './record.ts';
 
 /** Returns a lab's current fault tolerance: how many nodes it can lose, and how many replicas of each database work. */
 export function measureRedundancy(view: LabView): LabRedundancy {
-  const { margin, expendable } = computeVerdict(view, view.at);
-  const copies = Object.fromEntries(view.databases.map((database) => [database.id, listWorkingNodes(database).length]));
-  return { margin, expendable: expendable.length, copies };
+  const { margin, expendable: nodesThatCanBeLostAlone } = computeVerdict(view, view.at);
+  const workingReplicaCounts = Object.fromEntries(
+    view.databases.map((database) => [database.id, listWorkingNodes(database).length]),
+  );
+  return { margin, expendable: nodesThatCanBeLostAlone.length, copies: workingReplicaCounts };
 }
 
 /**
@@ -18,6 +20,8 @@ export function describeLostRedundancy(view: LabView, before: LabRedundancy): st
   const current = measureRedundancy(view);
   if (current.margin < before.margin || current.expendable < before.expendable)
     return 'It can lose fewer nodes than before.';
-  const hasFewer = Object.entries(before.copies).some(([id, copies]) => (current.copies[id] ?? 0) < copies);
-  return hasFewer ? 'Fewer copies of the data work than before.' : null;
+  const hasFewerWorkingReplicas = Object.entries(before.copies).some(
+    ([databaseId, countBefore]) => (current.copies[databaseId] ?? 0) < countBefore,
+  );
+  return hasFewerWorkingReplicas ? 'Fewer copies of the data work than before.' : null;
 }

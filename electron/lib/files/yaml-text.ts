@@ -40,8 +40,8 @@ export interface YamlOptions {
 }
 
 /**
- * A parsed YAML document that a user has written, with the position of each node and explained syntax errors. The
- * limits keep the parsing time proportional to the text's length.
+ * A parsed YAML document that a user has written, with the position of each YAML node, and explanations of its syntax
+ * errors. Nesting and the number of errors are limited, which keeps the parsing time proportional to the text's length.
  */
 export class YamlText {
   /** The syntax errors, at most one for each line. Empty if the text is valid YAML. */
@@ -50,18 +50,24 @@ export class YamlText {
   readonly map: YAMLMap | null;
   readonly #text: string;
   readonly #document: Document | null;
-  readonly #lines = new LineCounter();
+  readonly #lineCounter = new LineCounter();
   readonly #firstLine: number;
 
   /** @param text with `\n` as its line ends */
   constructor(text: string, { firstLine = 1 }: YamlOptions = {}) {
     this.#text = tidyYaml(text);
     this.#firstLine = firstLine;
-    const options = { lineCounter: this.#lines, prettyErrors: false, stringKeys: true, uniqueKeys: false } as const;
+    const options = {
+      lineCounter: this.#lineCounter,
+      prettyErrors: false,
+      stringKeys: true,
+      uniqueKeys: false,
+    } as const;
     this.#document = measureYamlNesting(this.#text) > maxNestingDepth ? null : parseDocument(this.#text, options);
-    const allFaults = this.#document === null ? [this.#tooDeep()] : this.#findFaults(this.#document);
-    // Keep the first fault of each line: in the reversed list, it is the last to be written to the map.
-    this.faults = [...new Map(allFaults.toReversed().map((fault) => [fault.at.line, fault])).values()].toReversed();
+    const allFaults = this.#document === null ? [this.#createTooDeepFault()] : this.#findFaults(this.#document);
+    // A Map keeps the last value for a key, so reversing the list keeps the first fault of each line.
+    const firstFaultByLine = new Map(allFaults.toReversed().map((fault) => [fault.at.line, fault]));
+    this.faults = [...firstFaultByLine.values()].toReversed();
     const contents = this.#document?.contents;
     this.map = this.faults.length === 0 && isMap(contents) ? contents : null;
   }
@@ -80,12 +86,12 @@ export class YamlText {
 
   /** Returns the node at this path, following aliases and merged maps (`<<: *a`); undefined if there is none. */
   find(path: readonly (string | number)[]): unknown {
-    const resolve = (yamlNode: unknown) =>
+    const resolveAlias = (yamlNode: unknown) =>
       isAlias(yamlNode) && this.#document ? yamlNode.resolve(this.#document) : yamlNode;
     return path.reduce<unknown>((yamlNode, key) => {
       if (!isCollection(yamlNode)) return undefined;
-      const merged = isMap(yamlNode) && !yamlNode.has(key) ? resolve(yamlNode.get('<<', true)) : null;
-      return resolve((isMap(merged) ? merged : yamlNode).get(key, true));
+      const mergedMap = isMap(yamlNode) && !yamlNode.has(key) ? resolveAlias(yamlNode.get('<<', true)) : null;
+      return resolveAlias((isMap(mergedMap) ? mergedMap : yamlNode).get(key, true));
     }, this.#document?.contents);
   }
 
@@ -100,15 +106,12 @@ export class YamlText {
     return this.#text.slice(from, to);
   }
 
-  /**
-   * Converts a position inside a literal block value (`|`) to a position in the file.
-   * @param at the position within the value
-   */
-  getPositionInBlock(value: unknown, at: TextPosition): TextPosition {
+  /** Converts a position inside a literal block value (`|`) to a position in the file. */
+  getPositionInBlock(value: unknown, positionInValue: TextPosition): TextPosition {
     const start = this.getPosition(value);
     if (!isScalar(value) || value.type !== 'BLOCK_LITERAL') return start;
     const indent = /\n( *)[^ \n]/.exec(this.getSource(value))?.[1]?.length ?? 0;
-    return { line: start.line + at.line, column: indent + at.column };
+    return { line: start.line + positionInValue.line, column: indent + positionInValue.column };
   }
 
   /** Returns the parser's errors and warnings with explanations. If there are none, returns the duplicate keys. */
@@ -118,13 +121,13 @@ export class YamlText {
     const parserFaults = errors.map((error) => this.#toFault(error, lines));
     if (parserFaults.length > 0) return parserFaults;
     const faults: YamlFault[] = [];
-    const add = (node: unknown, message: string, fix: string) =>
+    const addFault = (node: unknown, message: string, fix: string) =>
       faults.push({ at: this.getPosition(node), message, fix });
     visit(document, {
       Map: (_key, map) => {
         const seenKeys = new Set<string>();
         for (const { key, keyNode } of this.entries(map)) {
-          if (seenKeys.has(key) && key !== '<<') add(keyNode, `"${key}" appears twice.`, 'Remove one of them.');
+          if (seenKeys.has(key) && key !== '<<') addFault(keyNode, `"${key}" appears twice.`, 'Remove one of them.');
           seenKeys.add(key);
         }
       },
@@ -133,17 +136,17 @@ export class YamlText {
   }
 
   /**
-   * Explains a parser error. If its cause is in another line than the parser says, the fault points to the start of
-   * that line.
+   * Explains a parser error. If the explanation blames another line than the parser does, the fault points to the start
+   * of that line.
    */
   #toFault(error: YAMLError, lines: readonly string[]): YamlFault {
     const parserPosition = this.#toPosition(error.pos[0]);
-    const { line, message, fix } = explainYamlError(error, lines, parserPosition.line - this.#firstLine);
-    const isSameLine = line + this.#firstLine === parserPosition.line;
-    return { at: isSameLine ? parserPosition : { line: line + this.#firstLine, column: 1 }, message, fix };
+    const { line: lineIndex, message, fix } = explainYamlError(error, lines, parserPosition.line - this.#firstLine);
+    const blamedLine = lineIndex + this.#firstLine;
+    return { at: blamedLine === parserPosition.line ? parserPosition : { line: blamedLine, column: 1 }, message, fix };
   }
 
-  #tooDeep(): YamlFault {
+  #createTooDeepFault(): YamlFault {
     return {
       at: this.#toPosition(0),
       message: `Lists and maps are nested too deeply. At most ${maxNestingDepth} levels are allowed.`,
@@ -151,7 +154,7 @@ export class YamlText {
   }
 
   #toPosition(offset: number): TextPosition {
-    const { line, col } = this.#lines.linePos(offset);
+    const { line, col } = this.#lineCounter.linePos(offset);
     return { line: Math.max(1, line) + this.#firstLine - 1, column: Math.max(1, col) };
   }
 }

@@ -3,13 +3,16 @@ import { compareNames } from '../../../shared/text/name-order.ts';
 import { dockWords } from './words.ts';
 
 /**
- * The tabs of the dock (the panel at the bottom of the lab screen) as plain data. They are stored in the browser, so
- * that a reloaded page finds its running shells by their keys.
+ * The tabs of the dock as plain data. They are stored in the browser, so that a reloaded page finds its running shells
+ * by their keys.
  */
 export interface DockTabs {
   /** The shells, in the order of their tabs. */
   readonly shells: readonly { readonly key: string; readonly node: string }[];
-  /** Id of the tab shown at the left: a shell's key, `recorder`, `logs`, `history`, `trace` or `capture`. */
+  /**
+   * The id of the tab shown at the left. A shell's tab has the shell's key as its id. The other ids are `recorder`,
+   * `logs`, `history`, `trace` and `capture`.
+   */
   readonly left: string;
   /** Id of the tab shown at the right; null while the dock is not split. */
   readonly right: string | null;
@@ -22,18 +25,18 @@ const permanentTabs = ['recorder', 'logs', 'history'] as const;
 const optionalTabs = ['trace', 'capture'] as const;
 type OptionalTab = (typeof optionalTabs)[number];
 
-/** Lists the ids of the tabs that are not shells. */
+/** Lists the ids of the permanent tabs, and of the optional tabs that are present. */
 export const listFixedTabs = ({ optional = [] }: DockTabs): readonly string[] => [...permanentTabs, ...optional];
 
 /**
  * Sets the optional tabs that the lab currently has, and stops showing any that it lacks. The stored tabs can be those
  * of an earlier lab with the same name.
  */
-export function applyOptionalTabs(tabs: DockTabs, has: Readonly<Record<OptionalTab, boolean>>): DockTabs {
-  const isGone = (id: string | null) => optionalTabs.some((tab) => tab === id && !has[tab]);
-  const left = isGone(tabs.left) ? 'recorder' : tabs.left;
-  const right = isGone(tabs.right) || tabs.right === left ? null : tabs.right;
-  return { ...tabs, left, right, optional: optionalTabs.filter((tab) => has[tab]) };
+export function applyOptionalTabs(tabs: DockTabs, isPresentByTab: Readonly<Record<OptionalTab, boolean>>): DockTabs {
+  const isAbsentOptionalTab = (id: string | null) => optionalTabs.some((tab) => tab === id && !isPresentByTab[tab]);
+  const left = isAbsentOptionalTab(tabs.left) ? 'recorder' : tabs.left;
+  const right = isAbsentOptionalTab(tabs.right) || tabs.right === left ? null : tabs.right;
+  return { ...tabs, left, right, optional: optionalTabs.filter((tab) => isPresentByTab[tab]) };
 }
 
 /** The tabs of a dock without stored state. */
@@ -55,11 +58,11 @@ export function listTabIds(tabs: DockTabs): readonly string[] {
 }
 
 /** Returns a tab's title, e.g. `node-1`, or `node-1 (2)` for a second shell on the same node. */
-export function getTabTitle(tabs: DockTabs, key: string): string {
-  const shell = tabs.shells.find((one) => one.key === key);
+export function getTabTitle(tabs: DockTabs, id: string): string {
+  const shell = tabs.shells.find((one) => one.key === id);
   if (shell === undefined) {
-    const fixedTab = [...permanentTabs, ...optionalTabs].find((tab) => tab === key);
-    return dockWords[fixedTab ?? 'logs'];
+    const nonShellTab = [...permanentTabs, ...optionalTabs].find((tab) => tab === id);
+    return dockWords[nonShellTab ?? 'logs'];
   }
   const shellsOnNode = tabs.shells.filter((one) => one.node === shell.node);
   const index = shellsOnNode.indexOf(shell);
@@ -100,7 +103,7 @@ export function closeShell(tabs: DockTabs, key: string): DockTabs {
 
 /**
  * Splits the dock, or unsplits it if it is split. The right half shows the first of these that exists: the next shell,
- * the previous shell, or a fixed tab that is not at the left.
+ * the previous shell, or another tab that is not at the left.
  */
 export function toggleSplit(tabs: DockTabs): DockTabs {
   if (tabs.right !== null) return { ...tabs, right: null };
@@ -118,24 +121,26 @@ export function sortShells(tabs: DockTabs): DockTabs {
 }
 
 /**
- * Selects the keys of the shells that get a tab if only `maxTabs` fit: the visible shells first, then the others from
- * the left. The result is in tab order.
+ * Selects the keys of the shells that get a tab if only `maxTabs` fit. The shells that are being shown have priority,
+ * then the leftmost ones. The result is in tab order.
  */
 export function selectFittingShells(tabs: DockTabs, maxTabs: number): readonly string[] {
   const keys = tabs.shells.map(({ key }) => key);
-  const byPriority = [...new Set([tabs.left, tabs.right, ...keys])].filter((id) => id !== null && keys.includes(id));
-  const chosen = byPriority.slice(0, Math.max(1, maxTabs));
-  return keys.filter((key) => chosen.includes(key));
+  const keysByPriority = [...new Set([tabs.left, tabs.right, ...keys])].filter(
+    (id) => id !== null && keys.includes(id),
+  );
+  const fittingKeys = keysByPriority.slice(0, Math.max(1, maxTabs));
+  return keys.filter((key) => fittingKeys.includes(key));
 }
 
 /** Moves a shell's tab one position to the left or right. */
-export function moveShell(tabs: DockTabs, key: string, by: -1 | 1): DockTabs {
+export function moveShell(tabs: DockTabs, key: string, direction: -1 | 1): DockTabs {
   const index = tabs.shells.findIndex((shell) => shell.key === key);
   const shell = tabs.shells[index];
-  const other = tabs.shells[index + by];
-  if (shell === undefined || other === undefined) return tabs;
+  const neighbour = tabs.shells[index + direction];
+  if (shell === undefined || neighbour === undefined) return tabs;
   const shells = [...tabs.shells];
-  shells[index] = other;
-  shells[index + by] = shell;
+  shells[index] = neighbour;
+  shells[index + direction] = shell;
   return { ...tabs, shells };
 }

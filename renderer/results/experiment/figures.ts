@@ -6,14 +6,14 @@ import { resultWords } from '../words.ts';
 
 const words = resultWords.experiment;
 
-/** The status mark for each verdict of an experiment. */
+/** The status mark for each verdict of an experiment: whether all acknowledged writes were kept. */
 export const verdictMarks: Readonly<Record<ExperimentVerdict, MarkKind>> = {
   kept: 'ok',
   lost: 'danger',
   unknown: 'warn',
 };
 
-/** The name of one of an experiment's figures. */
+/** The name of one of the numbers that an experiment measures, such as the count of lost writes. */
 export type ExperimentFigureName = keyof typeof words.figures;
 
 const durationFigures: readonly ExperimentFigureName[] = ['maxAge', 'withoutWrites', 'longestGap', 'latency'];
@@ -22,10 +22,10 @@ const durationFigures: readonly ExperimentFigureName[] = ['maxAge', 'withoutWrit
  * Formats a figure of an experiment with its unit. If the verdict is unknown, the figures on lost writes and stale
  * reads are shown as unknown, even if they are 0.
  */
-export function formatExperimentFigure(stored: StoredExperiment, figure: ExperimentFigureName): string {
-  const value = stored[figure];
-  const needsCheck = figure === 'lost' || figure === 'staleReads' || figure === 'maxAge';
-  if (needsCheck && stored.verdict === 'unknown') return words.notKnown;
+export function formatExperimentFigure(experiment: StoredExperiment, figure: ExperimentFigureName): string {
+  const value = experiment[figure];
+  const dependsOnVerdict = figure === 'lost' || figure === 'staleReads' || figure === 'maxAge';
+  if (dependsOnVerdict && experiment.verdict === 'unknown') return words.notKnown;
   if (value === null) return '-';
   return durationFigures.includes(figure) ? formatExperimentDuration(value) : String(value);
 }

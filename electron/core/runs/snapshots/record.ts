@@ -13,12 +13,13 @@ import type { OwnerProcess } from '../../../lib/process-liveness.ts';
  */
 export interface SnapshotRecord {
   /**
-   * The format version. It is 2 if `replaced` is set, so that earlier releases do not restore a single node in place of
-   * the whole lab.
+   * The format version. It is 2 for a snapshot of a single node (see `replaced`), so that earlier releases do not
+   * mistake it for one of the whole lab.
    */
   readonly version: 1 | 2;
   /**
-   * If set, the snapshot contains only the disk of this node, which `member replace` retains until the new node works.
+   * The node that `member replace` is replacing. If set, the snapshot contains only that node's disk, and is retained
+   * until the new node works.
    */
   readonly replaced?: string;
   /** When the snapshot was taken, in epoch milliseconds. */
@@ -26,14 +27,15 @@ export interface SnapshotRecord {
   readonly request: LabRequest;
   readonly networks: readonly NetworkSpec[];
   readonly nodes: readonly SnapshotNodeRecord[];
+  /** What was working in the lab. A restore waits until all of it works again. */
   readonly settled: SettledState;
   /** The link faults without an expiry that the lab had. Absent if there were none. */
   readonly links?: readonly LabLink[];
   /** The process that paused the nodes to take the snapshot. Absent in snapshots from earlier versions. */
   readonly taker?: OwnerProcess;
   /**
-   * The process whose proof took the snapshot, and removes it when the proof ends. With `notesKills`, `quorate finish`
-   * can undo a kill without restoring the snapshot.
+   * Set if a proof took the snapshot: the process that runs the proof, and removes the snapshot when it ends. If
+   * `notesKills` is set, `quorate finish` can undo the proof's kills without restoring the snapshot.
    */
   readonly proof?: { readonly host: string; readonly pid: number; readonly notesKills?: true };
 }
@@ -74,10 +76,10 @@ export function parseSnapshotRecord(text: string | null): SnapshotRecord | null 
  * Like `parseSnapshotRecord`, but throws instead of returning null.
  * @throws LabError 'source/unreadable' if this version of Quorate cannot read the record
  */
-export function requireSnapshotRecord(lab: string, name: string, text: string | null): SnapshotRecord {
+export function requireSnapshotRecord(labName: string, snapshotName: string, text: string | null): SnapshotRecord {
   const record = parseSnapshotRecord(text);
   if (record !== null) return record;
-  throw new LabError('source/unreadable', `The description of snapshot ${name} of ${lab} cannot be read.`, {
+  throw new LabError('source/unreadable', `The description of snapshot ${snapshotName} of ${labName} cannot be read.`, {
     fix: 'A newer version of Quorate may have taken it. Update Quorate, or remove the snapshot.',
   });
 }

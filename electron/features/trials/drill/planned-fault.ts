@@ -32,14 +32,15 @@ export const formatNodeCommands = (commands: readonly NodeCommand[]): DrillView[
  */
 export function planDrillFault(
   fault: DrillFault,
-  node: FoundNode,
+  container: FoundNode,
   engine: Pick<Engine, 'traits'>,
-  server: Pick<CanarySpec, 'killServer' | 'startServer'>,
+  serverCommands: Pick<CanarySpec, 'killServer' | 'startServer'>,
 ): PlannedFault {
-  const name = node.node;
+  const nodeName = container.node;
   const formatEngineCommands = (action: NodeAction) => {
-    const addresses = node.attached.map((one) => ({ ...one, connected: fault !== 'cut' }));
-    return fillNodeCommandTemplates(engine.traits.lines.actions, action, node.name, addresses).map((line) => ({
+    const isConnectedAfterFault = fault !== 'cut';
+    const addresses = container.attached.map((one) => ({ ...one, connected: isConnectedAfterFault }));
+    return fillNodeCommandTemplates(engine.traits.lines.actions, action, container.name, addresses).map((line) => ({
       on: 'engine',
       line,
     }));
@@ -47,32 +48,32 @@ export function planDrillFault(
   switch (fault) {
     case 'kill':
       return {
-        title: `Kill ${name}`,
-        eventText: `${name} killed`,
+        title: `Kill ${nodeName}`,
+        eventText: `${nodeName} killed`,
         injection: fault,
         remedy: formatEngineCommands('start'),
       };
     case 'pause':
       assertEngineSupports(engine, ['pause']);
       return {
-        title: `Pause ${name}`,
-        eventText: `${name} paused`,
+        title: `Pause ${nodeName}`,
+        eventText: `${nodeName} paused`,
         injection: fault,
         remedy: formatEngineCommands('resume'),
       };
     case 'cut':
       return {
-        title: `Disconnect ${name} from its networks`,
-        eventText: `${name} disconnected`,
+        title: `Disconnect ${nodeName} from its networks`,
+        eventText: `${nodeName} disconnected`,
         injection: fault,
         remedy: formatEngineCommands('reconnect'),
       };
     case 'process': {
-      const start = server.startServer?.(name);
+      const start = serverCommands.startServer?.(nodeName);
       return {
-        title: `Kill the database server on ${name}`,
-        eventText: `Database server on ${name} killed`,
-        injection: server.killServer(name),
+        title: `Kill the database server on ${nodeName}`,
+        eventText: `Database server on ${nodeName} killed`,
+        injection: serverCommands.killServer(nodeName),
         ...(start === undefined ? { remedy: null } : { start, remedy: formatNodeCommands([start]) }),
       };
     }

@@ -8,8 +8,8 @@ import { looksLikeCommand } from './commands/prompts.ts';
 import type { ParseContext } from './parse-context.ts';
 import { listStepChecks, listQuestionBlocks } from '../tasks.ts';
 
-/** Converts the Markdown nodes inside a quote or a list item to walkthrough blocks. */
-function readNodes(nodes: readonly RootContent[], context: ParseContext): readonly WalkthroughBlock[] {
+/** Converts the Markdown inside a quote or a list item to walkthrough blocks. */
+function parseNestedBlocks(nodes: readonly RootContent[], context: ParseContext): readonly WalkthroughBlock[] {
   return parseStepBlocks(nestDetailsElements(nodes, context.problems), context);
 }
 
@@ -21,31 +21,31 @@ export function parseStepBlocks(
   contents: readonly MarkdownContent[],
   context: ParseContext,
 ): readonly WalkthroughBlock[] {
-  return contents.flatMap((node): readonly WalkthroughBlock[] => {
-    switch (node.type) {
+  return contents.flatMap((element): readonly WalkthroughBlock[] => {
+    switch (element.type) {
       case 'paragraph':
-        return readParagraph(node, context);
+        return parseParagraph(element, context);
       case 'heading':
-        return [{ type: 'heading', content: parseInlineContent(node.children, context) }];
+        return [{ type: 'heading', content: parseInlineContent(element.children, context) }];
       case 'code':
-        return parseCodeFence(node, context);
+        return parseCodeFence(element, context);
       case 'pre':
-        return [{ type: 'sample', text: node.text }];
+        return [{ type: 'sample', text: element.text }];
       case 'fold':
-        return [readFold(node, context)];
+        return [parseDetails(element, context)];
       case 'blockquote':
-        return [{ type: 'quote', blocks: readNodes(node.children, context) }];
+        return [{ type: 'quote', blocks: parseNestedBlocks(element.children, context) }];
       case 'table':
-        return [readTable(node, context)];
+        return [parseTable(element, context)];
       case 'list':
-        return hasCheckboxes(node) ? parseCheckboxList(node, context) : [readList(node, context)];
+        return hasCheckboxes(element) ? parseCheckboxList(element, context) : [parseList(element, context)];
       case 'footnoteDefinition': {
         // A footnote is shown in place, as a quote that begins with its label.
         const label: WalkthroughBlock = {
           type: 'paragraph',
-          content: [{ type: 'text', text: `[${node.label ?? ''}]` }],
+          content: [{ type: 'text', text: `[${element.label ?? ''}]` }],
         };
-        return [{ type: 'quote', blocks: [label, ...readNodes(node.children, context)] }];
+        return [{ type: 'quote', blocks: [label, ...parseNestedBlocks(element.children, context)] }];
       }
       default:
         return [];
@@ -57,24 +57,32 @@ export function parseStepBlocks(
  * Converts a paragraph. An inline command in Killercoda's syntax, `` `ls`{{exec}} ``, becomes a command block after the
  * paragraph.
  */
-function readParagraph({ children, position }: Paragraph, context: ParseContext): readonly WalkthroughBlock[] {
+function parseParagraph({ children, position }: Paragraph, context: ParseContext): readonly WalkthroughBlock[] {
   const commands: WalkthroughBlock[] = [];
-  const phrases = children.map((node, index): PhrasingContent => {
-    // Looks for text that begins with `{{ACTION}}` right after inline code, and removes that mark from it.
-    const code = children[index - 1];
-    if (node.type !== 'text' || code?.type !== 'inlineCode') return node;
-    const [actionMark, action = ''] = /^\{\{([^{}]*)\}\}/.exec(node.value) ?? [];
-    if (actionMark === undefined) return node;
-    commands.push(...parseInlineCommand(code.value, action.trim(), (code.position ?? position)?.start, context));
-    return { ...node, value: node.value.slice(actionMark.length) };
+  const childrenWithoutMarks = children.map((element, index): PhrasingContent => {
+    // Finds text that begins with a mark such as `{{exec}}` right after inline code, and removes the mark from it.
+    const previousElement = children[index - 1];
+    if (element.type !== 'text' || previousElement?.type !== 'inlineCode') return element;
+    const [actionMark, action = ''] = /^\{\{([^{}]*)\}\}/.exec(element.value) ?? [];
+    if (actionMark === undefined) return element;
+    commands.push(
+      ...parseInlineCommand(
+        previousElement.value,
+        action.trim(),
+        (previousElement.position ?? position)?.start,
+        context,
+      ),
+    );
+    return { ...element, value: element.value.slice(actionMark.length) };
   });
-  const content = parseInlineContent(phrases, context);
+  const content = parseInlineContent(childrenWithoutMarks, context);
   const plainText = inlineToPlainText(content).trim();
-  const [command] = commands;
+  const [firstCommand] = commands;
   // A paragraph that is nothing but the command would only repeat it.
-  if (command?.type === 'command' && command.text === plainText) return commands;
-  // The pattern matches a prompt: `$ `, `node-1$ ` or `user@host$ `.
-  if (commands.length === 0 && /^(?:node-\d+|\S+@\S+)?\$ /.test(plainText) && looksLikeCommand(plainText, context))
+  if (firstCommand?.type === 'command' && firstCommand.text === plainText) return commands;
+  // E.g. `$ `, `node-1$ ` or `user@host$ `.
+  const beginsWithPrompt = /^(?:node-\d+|\S+@\S+)?\$ /.test(plainText);
+  if (commands.length === 0 && beginsWithPrompt && looksLikeCommand(plainText, context))
     context.problems.warn(
       position?.start,
       'This looks like a command, but it is only text.',
@@ -83,8 +91,8 @@ function readParagraph({ children, position }: Paragraph, context: ParseContext)
   return plainText === '' ? commands : [{ type: 'paragraph', content }, ...commands];
 }
 
-/** Converts a `<details>` element (a *fold*) to a hint, or to a solution if its summary says so. */
-function readFold({ summary, children, at }: DetailsElement, context: ParseContext): WalkthroughBlock {
+/** Converts a `<details>` element to a hint, or to a solution if its summary says so. */
+function parseDetails({ summary, children, at }: DetailsElement, context: ParseContext): WalkthroughBlock {
   const title = inlineToPlainText(parseInlineContent(summary, context)).trim();
   const blocks = parseStepBlocks(children, context);
   const fix = 'Move it before or after the `<details>`.';
@@ -93,25 +101,26 @@ function readFold({ summary, children, at }: DetailsElement, context: ParseConte
   if (listQuestionBlocks(blocks).length > 0)
     context.problems.add(at, 'A question cannot be folded away in `<details>`.', fix);
   // oxlint-disable-next-line quorate/own-words -- the words of the author
-  const type = !/^hint/i.test(title) && /solution|answer/i.test(title) ? 'solution' : 'hint';
+  const isSolution = !/^hint/i.test(title) && /solution|answer/i.test(title);
+  const type = isSolution ? 'solution' : 'hint';
   // The title is left out if it is only `Hint` or `Solution`.
   if (title.toLowerCase() === type) return { type, blocks };
   return { type, title: title === '' ? 'Details' : title, blocks };
 }
 
-function readTable({ children }: Table, context: ParseContext): WalkthroughBlock {
+function parseTable({ children }: Table, context: ParseContext): WalkthroughBlock {
   const [head = [], ...rows] = children.map((row) =>
     row.children.map((cell) => parseInlineContent(cell.children, context)),
   );
   return { type: 'table', head, rows };
 }
 
-function readList({ children, ordered, start }: List, context: ParseContext): WalkthroughBlock {
+function parseList({ children, ordered, start }: List, context: ParseContext): WalkthroughBlock {
   for (const item of children) warnOfMissingCheckbox(item, context);
   return {
     type: 'list',
     ordered: ordered === true,
     ...(typeof start === 'number' && start !== 1 ? { start } : {}),
-    items: children.map((item) => readNodes(item.children, context)),
+    items: children.map((item) => parseNestedBlocks(item.children, context)),
   };
 }

@@ -27,8 +27,8 @@ export interface DqliteComparison {
   /** A description of the missing writes, e.g. `2 rows of profiles (a, b)`, or null if there are none. */
   readonly missingWrites: string | null;
   /**
-   * The unreadable voters that may have acknowledged writes which no other node has. That is only possible if the
-   * voters that were not read form a majority; otherwise the list is empty.
+   * The unreadable voters that may have acknowledged writes which no other node has. Empty unless the voters whose
+   * replicas were not read form a majority, since only a majority can acknowledge a write.
    */
   readonly uncertainNodes: readonly string[];
   /** The contents of the database after the last acknowledged write. */
@@ -52,27 +52,25 @@ export function compareDqliteReplicas(replicaSet: DqliteReplicaSet): DqliteCompa
     (a, b) => getLastTerm(b) - getLastTerm(a) || b.log.last - a.log.last,
   );
   const referenceLog = mostUpToDate.log;
-  const acknowledgedIndex = findLastAcknowledgedIndex(referenceLog, replicaSet);
-  const tables = readSqliteTables(replayRaftLog(referenceLog, acknowledgedIndex));
-  let commonIndex = Math.min(acknowledgedIndex, survivor.log.last);
-  while (commonIndex > 0 && !haveSameLogPrefix(survivor.log, referenceLog, commonIndex)) commonIndex--;
+  const lastAcknowledgedIndex = findLastAcknowledgedIndex(referenceLog, replicaSet);
+  const tables = readSqliteTables(replayRaftLog(referenceLog, lastAcknowledgedIndex));
+  let lastCommonIndex = Math.min(lastAcknowledgedIndex, survivor.log.last);
+  while (lastCommonIndex > 0 && !haveSameLogPrefix(survivor.log, referenceLog, lastCommonIndex)) lastCommonIndex--;
   const missingWrites =
-    commonIndex === acknowledgedIndex
+    lastCommonIndex === lastAcknowledgedIndex
       ? null
-      : describeDifference(tables, readSqliteTables(replayRaftLog(survivor.log, commonIndex)));
-  const voters = listVotersAtIndex(referenceLog, referenceLog.last);
-  const isRead = (address: string) => [survivor, ...others].some(({ node }) => node === findNode(address));
-  const unreadVoterAddresses = voters.filter((address) => !isRead(address));
-  const areUnreadVotersMajority = unreadVoterAddresses.length * 2 > voters.length;
+      : describeDifference(tables, readSqliteTables(replayRaftLog(survivor.log, lastCommonIndex)));
+  const voterAddresses = listVotersAtIndex(referenceLog, referenceLog.last);
+  const wasReplicaRead = (address: string) => [survivor, ...others].some(({ node }) => node === findNode(address));
+  const unreadVoterAddresses = voterAddresses.filter((address) => !wasReplicaRead(address));
+  const areUnreadVotersMajority = unreadVoterAddresses.length * 2 > voterAddresses.length;
+  const hasAllAcknowledgedWrites = ({ log }: DqliteReplica) =>
+    haveSameLogPrefix(log, referenceLog, lastAcknowledgedIndex);
+  const isUnreadVoter = (node: string) => unreadVoterAddresses.map(findNode).includes(node);
   return {
-    nodesAhead:
-      missingWrites === null
-        ? []
-        : others.filter((one) => haveSameLogPrefix(one.log, referenceLog, acknowledgedIndex)).map(({ node }) => node),
+    nodesAhead: missingWrites === null ? [] : others.filter(hasAllAcknowledgedWrites).map(({ node }) => node),
     missingWrites,
-    uncertainNodes: areUnreadVotersMajority
-      ? unreadable.filter((node) => unreadVoterAddresses.map(findNode).includes(node))
-      : [],
+    uncertainNodes: areUnreadVotersMajority ? unreadable.filter(isUnreadVoter) : [],
     tables,
   };
 }
@@ -84,17 +82,19 @@ export function compareDqliteReplicas(replicaSet: DqliteReplicaSet): DqliteCompa
 function findLastAcknowledgedIndex(log: RaftLog, { survivor, others, findNode }: DqliteReplicaSet): number {
   const snapshotIndex = log.snapshot?.index ?? 0;
   for (let index = log.last; index > snapshotIndex; index--) {
-    const voters = listVotersAtIndex(log, index);
-    const holders = voters.filter((address) => {
+    const voterAddresses = listVotersAtIndex(log, index);
+    const votersWithEntry = voterAddresses.filter((address) => {
       const replica = [survivor, ...others].find(({ node }) => node === findNode(address));
       return replica === undefined || haveSameLogPrefix(replica.log, log, index);
     });
-    if (holders.length * 2 > voters.length) return index;
+    if (votersWithEntry.length * 2 > voterAddresses.length) return index;
   }
   return snapshotIndex;
 }
 
-/** The tables and the column that the daemons rewrite by themselves. Differences in them are no loss. */
+/**
+ * The tables and the column that LXD's daemons keep rewriting by themselves. Differences in them are no loss.
+ */
 const bookkeeping = { tables: ['warnings', 'operations', 'sqlite_sequence'], column: 'heartbeat' };
 
 /**
@@ -104,7 +104,7 @@ const bookkeeping = { tables: ['warnings', 'operations', 'sqlite_sequence'], col
 function describeDifference(newer: SqliteTables, older: SqliteTables): string | null {
   const serialise = (row: SqliteRow | undefined) =>
     JSON.stringify(row, (key, value: unknown) => (key === bookkeeping.column ? undefined : value));
-  const parts = [...new Set([...newer.keys(), ...older.keys()])]
+  const phrases = [...new Set([...newer.keys(), ...older.keys()])]
     .filter((table) => !bookkeeping.tables.includes(table))
     .toSorted()
     .flatMap((table) => {
@@ -118,7 +118,7 @@ function describeDifference(newer: SqliteTables, older: SqliteTables): string | 
         ? []
         : [`${changedRows.length} ${plural(changedRows.length, 'row', 'rows')} of ${table}${formatSampleNames(names)}`];
     });
-  return parts.length === 0 ? null : formatList(parts);
+  return phrases.length === 0 ? null : formatList(phrases);
 }
 
 /**
@@ -134,13 +134,13 @@ export function describeMemberLocalData(tables: SqliteTables, isMember: (row: Sq
     // Type 2 is a custom volume.
     volume: listMemberRows('storage_volumes').filter(({ type }) => type === '2'),
   };
-  const parts = Object.entries(rowsByKind)
+  const phrases = Object.entries(rowsByKind)
     .filter(([, rows]) => rows.length > 0)
     .map(
       ([kind, rows]) =>
         `${rows.length} ${plural(rows.length, kind, `${kind}s`)}${formatSampleNames(rows.flatMap(({ name }) => name ?? []))}`,
     );
-  return parts.length === 0 ? null : formatList(parts);
+  return phrases.length === 0 ? null : formatList(phrases);
 }
 
 /** Formats up to five distinct names in parentheses. */

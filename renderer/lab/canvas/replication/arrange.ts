@@ -24,23 +24,23 @@ export interface LinkedLayoutSurroundings {
 export const minZoomForLinkLabels = 0.9;
 
 /** The node forms to try, from most to least detail: a card, a small card, and a one-line tile. */
-const forms = ['card', 'small', 'tile'] as const;
-type Form = (typeof forms)[number];
+const formsByDetail = ['card', 'small', 'tile'] as const;
+type Form = (typeof formsByDetail)[number];
 
-/** Distance between the rows of a tree, in world units (the canvas's pixels at a zoom of 100 %). */
-const treePitch: Readonly<Record<Form, number>> = { card: 148, small: 104, tile: 36 };
+/** The distance between the rows of a tree, in world units (the canvas's pixels at a zoom of 100 %). */
+const treeRowPitch: Readonly<Record<Form, number>> = { card: 148, small: 104, tile: 36 };
 
 /** Room for the name of a host above its nodes, in world units. */
 const hostNameHeight = 18;
 
 /**
- * Lays out the nodes of a lab with replication links, with as much detail as the screen allows.
- * If only nodes and links are drawn, the nodes form a tree, with each source left of its replicas. Otherwise, or if the
- * links do not form a tree, the nodes are in one row with the links above them.
- * If no layout fits, the one that allows the largest zoom is used.
+ * Lays out the nodes of a lab with replication links, which are drawn as arrows, with as much detail as the screen
+ * allows. If only nodes and links are drawn, the nodes form a tree, with each source left of its replicas. Otherwise,
+ * or if the links do not form a tree, the nodes are in one row with the arrows above them. If no layout fits, the one
+ * that allows the largest zoom is used.
  */
 export function layoutReplicationNodes(
-  names: readonly string[],
+  nodeNames: readonly string[],
   links: readonly ReplicationEnds[],
   screen: BoxSize,
   surroundings: LinkedLayoutSurroundings,
@@ -50,10 +50,10 @@ export function layoutReplicationNodes(
     !surroundings.hasTunnelArcs &&
     surroundings.lowerLayerHeight === 0 &&
     !surroundings.hasHostFrames;
-  const gridPositions = drawsNothingElse ? assignTreeGridPositions(names, links) : null;
-  const layouts = forms.flatMap((form) => [
+  const gridPositions = drawsNothingElse ? assignTreeGridPositions(nodeNames, links) : null;
+  const layouts = formsByDetail.flatMap((form) => [
     ...(gridPositions === null ? [] : [buildTreeLayout(gridPositions, form, screen)]),
-    buildRowLayout(names, links, form, screen, surroundings),
+    buildRowLayout(nodeNames, links, form, screen, surroundings),
   ]);
   const getFitZoom = ({ bounds }: CanvasLayout) => Math.min(screen.width / bounds.width, screen.height / bounds.height);
   // A layout fits if its labels stay readable, and its nodes keep their minimum width (give or take rounding).
@@ -65,84 +65,92 @@ export function layoutReplicationNodes(
 
 const getMinPitch = (form: NodeForm): number => getMinFormWidth(form) + getFormGap(form);
 
-/** Returns the width of a node if `columns` of them share the screen. */
-function getNodeWidth(form: Form, columns: number, gap: number, screen: BoxSize): number {
-  const availableWidth = Math.floor((screen.width - 2 * sideMargin - (columns - 1) * gap) / columns);
+/** Returns the width of a node if `columnCount` nodes share the width of the screen. */
+function getNodeWidth(form: Form, columnCount: number, gap: number, screen: BoxSize): number {
+  const availableWidth = Math.floor((screen.width - 2 * sideMargin - (columnCount - 1) * gap) / columnCount);
   return Math.max(getMinFormWidth(form), Math.min(formBox[form].width, availableWidth));
 }
 
 /**
- * Assigns each node its column and row in the tree, with a source centred on its replicas. A link leads `from` a source
- * `to` its replica. Returns null if the links do not form trees, or if a link has no source node.
+ * Assigns each node its column (`x`) and row (`y`) in the tree, with a source centred on its replicas. Returns null if
+ * the links do not form trees, or if a link has no source node.
  */
 function assignTreeGridPositions(
-  names: readonly string[],
+  nodeNames: readonly string[],
   links: readonly ReplicationEnds[],
 ): ReadonlyMap<string, WorldPoint> | null {
-  const sourceByNode = new Map(links.map(({ from, to }) => [to, from]));
+  const sourceByNode = new Map(links.map(({ from: source, to: replica }) => [replica, source]));
   const hasNodeWithSeveralSources = sourceByNode.size < links.length;
-  if (hasNodeWithSeveralSources || links.some(({ from }) => from === null)) return null;
+  if (hasNodeWithSeveralSources || links.some(({ from: source }) => source === null)) return null;
   const gridPositions = new Map<string, WorldPoint>();
   let leafCount = 0;
-  // Places a node in column `x` and its replicas to its right, and returns the node's row. Each leaf takes a new row.
-  const placeSubtree = (name: string, x: number): number => {
-    const replicaRows = names
+  // Places a node in a column and its replicas to its right, and returns the node's row. Each leaf takes a new row.
+  const placeSubtree = (name: string, column: number): number => {
+    const replicaRows = nodeNames
       .filter((other) => sourceByNode.get(other) === name)
-      .map((replica) => placeSubtree(replica, x + 1));
+      .map((replica) => placeSubtree(replica, column + 1));
     const isLeaf = replicaRows.length === 0;
-    const y = isLeaf ? leafCount : (Math.min(...replicaRows) + Math.max(...replicaRows)) / 2;
+    const row = isLeaf ? leafCount : (Math.min(...replicaRows) + Math.max(...replicaRows)) / 2;
     if (isLeaf) leafCount += 1;
-    gridPositions.set(name, { x, y });
-    return y;
+    gridPositions.set(name, { x: column, y: row });
+    return row;
   };
-  for (const name of names) if (!sourceByNode.has(name)) placeSubtree(name, 0);
+  for (const name of nodeNames) if (!sourceByNode.has(name)) placeSubtree(name, 0);
   // Nodes in a replication cycle are not reached from any root, so they get no position.
-  return gridPositions.size < names.length ? null : gridPositions;
+  return gridPositions.size < nodeNames.length ? null : gridPositions;
 }
 
 /** Converts the columns and rows of the tree into a layout in world units. A tree has nothing but nodes and links. */
 function buildTreeLayout(gridPositions: ReadonlyMap<string, WorldPoint>, form: Form, screen: BoxSize): CanvasLayout {
-  const columns = Math.max(...[...gridPositions.values()].map(({ x }) => x)) + 1;
-  const box = { width: getNodeWidth(form, columns, treeGap, screen), height: formBox[form].height };
-  const pitch = { width: box.width + treeGap, height: treePitch[form] };
+  const columnCount = Math.max(...[...gridPositions.values()].map(({ x }) => x)) + 1;
+  const nodeSize = { width: getNodeWidth(form, columnCount, treeGap, screen), height: formBox[form].height };
+  const pitch = { width: nodeSize.width + treeGap, height: treeRowPitch[form] };
   const positions = new Map(
     [...gridPositions].map(([name, { x, y }]) => [name, { x: x * pitch.width, y: y * pitch.height }]),
   );
-  const rows = [...new Set([...positions.values()].map(({ y }) => y))].toSorted((a, b) => a - b);
+  const rowYs = [...new Set([...positions.values()].map(({ y }) => y))].toSorted((a, b) => a - b);
   return {
     baseForm: form,
-    nodeSize: box,
+    nodeSize: nodeSize,
     pitch,
-    spacePerNode: { width: box.width + getFormGap(form), height: pitch.height },
+    spacePerNode: { width: nodeSize.width + getFormGap(form), height: pitch.height },
     hasTunnelArcs: false,
     hasLowerLayer: false,
-    columns,
-    rows,
+    columns: columnCount,
+    rows: rowYs,
     positions,
-    linkRouting: { shape: 'tree', labelClearance: 0, busLift: 0, linkOffsetX: box.width / 2 - 12, busLineOffsetX: 0 },
+    linkRouting: {
+      shape: 'tree',
+      labelClearance: 0,
+      busLift: 0,
+      linkOffsetX: nodeSize.width / 2 - 12,
+      busLineOffsetX: 0,
+    },
     bounds: {
-      x: -box.width / 2 - sideMargin,
-      y: -box.height / 2 - margin.below,
-      width: (columns - 1) * pitch.width + box.width + 2 * sideMargin,
-      height: (rows.at(-1) ?? 0) + box.height + 2 * margin.below,
+      x: -nodeSize.width / 2 - sideMargin,
+      y: -nodeSize.height / 2 - margin.below,
+      width: (columnCount - 1) * pitch.width + nodeSize.width + 2 * sideMargin,
+      height: (rowYs.at(-1) ?? 0) + nodeSize.height + 2 * margin.below,
     },
   };
 }
 
 /** Spreads the nodes over one row. The arrows and the buses are above it, and the tunnels and the lower layer below. */
 function buildRowLayout(
-  names: readonly string[],
+  nodeNames: readonly string[],
   links: readonly ReplicationEnds[],
   form: Form,
   screen: BoxSize,
   surroundings: LinkedLayoutSurroundings,
 ): CanvasLayout {
-  const columns = names.length;
-  const box = { width: getNodeWidth(form, columns, getFormGap(form), screen), height: formBox[form].height };
-  const evenPitch = Math.floor((screen.width - 2 * sideMargin - box.width) / Math.max(1, columns - 1));
-  const width = Math.max(box.width + getFormGap(form), Math.min(formPitch[form].width, evenPitch));
-  const pitch = { width, height: formPitch[form].height };
-  const positions = new Map(names.map((name, index) => [name, { x: index * width, y: 0 }]));
+  const columnCount = nodeNames.length;
+  const nodeSize = { width: getNodeWidth(form, columnCount, getFormGap(form), screen), height: formBox[form].height };
+  const screenFillingPitch = Math.floor(
+    (screen.width - 2 * sideMargin - nodeSize.width) / Math.max(1, columnCount - 1),
+  );
+  const pitchWidth = Math.max(nodeSize.width + getFormGap(form), Math.min(formPitch[form].width, screenFillingPitch));
+  const pitch = { width: pitchWidth, height: formPitch[form].height };
+  const positions = new Map(nodeNames.map((name, index) => [name, { x: index * pitchWidth, y: 0 }]));
   const labelClearance = surroundings.hasHostFrames ? hostNameHeight : 0;
   // The arrows run in horizontal lanes above the row, and the buses move up to make space for them.
   const highestLane = Math.max(0, ...assignArrowLanes(links, positions).values());
@@ -150,30 +158,31 @@ function buildRowLayout(
   const heightAboveNodes =
     busLift + (surroundings.busCount === 0 ? margin.below : margin.above + (surroundings.busCount - 1) * margin.bus);
   const lowerLayerHeight = form === 'tile' ? surroundings.lowerLayerHeightForTiles : surroundings.lowerLayerHeight;
-  const arcHeight = surroundings.hasTunnelArcs ? getRowArcHeight(form, columns) : 0;
+  const arcHeight = surroundings.hasTunnelArcs ? getRowArcHeight(form, columnCount) : 0;
   const heightBelowNodes =
     lowerLayerHeight === 0
       ? Math.max(arcHeight + margin.belowLogical, margin.below)
       : arcHeight + lowerLayerHeight + margin.belowLogical;
-  // The labels occupy the left part of a node's upper edge, so its links and its lines to the buses start at the right.
+  // The arrows' labels occupy the left part of a node's upper edge, so the arrows and the node's lines to the buses
+  // start at the right.
   const busLineCount = form === 'tile' ? 0 : surroundings.busCount;
-  const linkOffsetX = box.width / 2 - 10 - busLineCount * dropGap;
+  const linkOffsetX = nodeSize.width / 2 - 10 - busLineCount * dropGap;
   return {
     baseForm: form,
-    nodeSize: box,
+    nodeSize: nodeSize,
     pitch,
     spacePerNode: pitch,
     hasTunnelArcs: surroundings.hasTunnelArcs,
     hasLowerLayer: form !== 'tile' || lowerLayerHeight > 0,
-    columns,
+    columns: columnCount,
     rows: [0],
     positions,
     linkRouting: { shape: 'row', labelClearance, busLift, linkOffsetX, busLineOffsetX: linkOffsetX + dropGap },
     bounds: {
-      x: -box.width / 2 - sideMargin,
-      y: -box.height / 2 - heightAboveNodes,
-      width: (columns - 1) * width + box.width + 2 * sideMargin,
-      height: heightAboveNodes + box.height + heightBelowNodes,
+      x: -nodeSize.width / 2 - sideMargin,
+      y: -nodeSize.height / 2 - heightAboveNodes,
+      width: (columnCount - 1) * pitchWidth + nodeSize.width + 2 * sideMargin,
+      height: heightAboveNodes + nodeSize.height + heightBelowNodes,
     },
   };
 }

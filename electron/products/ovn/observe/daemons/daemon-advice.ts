@@ -53,11 +53,12 @@ export function adviseUnresponsiveDaemon(
   { lab, node, daemon, findQuote }: UnresponsiveDaemon,
   reason: UnresponsiveReason,
 ): Advice {
-  const adviseCommand = (lead: string, command: string) => advise(lab, lead, { do: 'type', node, command });
-  const { program, service } = daemon;
+  const adviseCommand = (introduction: string, command: string) =>
+    advise(lab, introduction, { do: 'type', node, command });
+  const { program, service, run: runFolder, start: startCommand } = daemon;
   if (reason === 'frozen')
-    return adviseCommand('It got SIGSTOP. Let it continue', `pkill -CONT -F ${daemon.run}/${program}.pid`);
+    return adviseCommand('It got SIGSTOP. Let it continue', `pkill -CONT -F ${runFolder}/${program}.pid`);
   if (reason === 'stopped' && service !== undefined)
-    return adviseCommand('Its service is down. Start it', daemon.start ?? `sv up ${service}`);
-  return explainError(findQuote(exitLogPatterns), []);
+    return adviseCommand('Its service is down. Start it', startCommand ?? `sv up ${service}`);
+  return explainError(findQuote(exitLogPatterns), /* known causes */ []);
 }

@@ -16,12 +16,12 @@ export interface LoggedError {
 
 export const noSpaceReason = 'No space left on device';
 
-const errors = [
-  { of: 'write', line: /write failed \((.+?)\)/ },
-  // When a server joins or compacts, it closes its old file before the thread that syncs it has ended (ovsdb/log.c).
-  // That thread may then log one of these two errors, although the disk works.
-  { of: 'sync', line: /fsync failed \((?!Invalid argument|Bad file descriptor)(.+?)\)/ },
-  { of: 'open', line: /failed to open database '[^']*': (?:ovsdb error: )?(.+)/ },
+const errorPatterns = [
+  { operation: 'write', pattern: /write failed \((.+?)\)/ },
+  // The two excluded reasons do not mean that the disk fails. When a server joins or compacts, it closes its old file
+  // while another thread may still be syncing it (ovsdb/log.c).
+  { operation: 'sync', pattern: /fsync failed \((?!Invalid argument|Bad file descriptor)(.+?)\)/ },
+  { operation: 'open', pattern: /failed to open database '[^']*': (?:ovsdb error: )?(.+)/ },
 ] as const;
 
 /**
@@ -30,17 +30,17 @@ const errors = [
  * Returns null if there is none.
  */
 export function findOvsdbLogError(log: readonly LogLine[]): LoggedError | null {
-  const isStart = ({ text }: LogLine) => text.includes('|vlog|INFO|opened log file ');
+  const isProcessStart = ({ text }: LogLine) => text.includes('|vlog|INFO|opened log file ');
   // Skip a process that has only just started and logged nothing else: it is about to fail for the same reason as its
   // predecessor.
-  const withoutTrailingStarts = log.slice(0, log.findLastIndex((line) => !isStart(line)) + 1);
-  const linesOfLastProcess = withoutTrailingStarts.slice(withoutTrailingStarts.findLastIndex(isStart) + 1);
+  const withoutTrailingStarts = log.slice(0, log.findLastIndex((line) => !isProcessStart(line)) + 1);
+  const linesOfLastProcess = withoutTrailingStarts.slice(withoutTrailingStarts.findLastIndex(isProcessStart) + 1);
   for (const line of linesOfLastProcess.toReversed()) {
     // A compaction writes everything to a new file, which clears earlier errors.
     if (line.text.includes('|ovsdb_server|INFO|compacting ')) return null;
-    for (const { of, line: pattern } of errors) {
+    for (const { operation, pattern } of errorPatterns) {
       const reason = pattern.exec(line.text)?.[1];
-      if (reason !== undefined) return { operation: of, reason, quote: quoteLogLine(line) };
+      if (reason !== undefined) return { operation, reason, quote: quoteLogLine(line) };
     }
   }
   return null;

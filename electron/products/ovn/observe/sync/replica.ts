@@ -66,12 +66,12 @@ export function buildSyncReplica(facts: {
 }
 
 /** Classifies a replica: by the node's state, then by why the server does not respond, and otherwise by its role. */
-function getKind({ state }: WatchedNode, source: SyncServerFacts | null): ReplicaKind {
+function getKind({ state }: WatchedNode, server: SyncServerFacts | null): ReplicaKind {
   if (state === 'paused') return 'frozen';
   if (state === 'stopped' || state === 'gone') return 'gone';
-  if (state !== 'running' || source === null) return 'unknown';
-  if (!source.answers && source.absent) return source.stopped ? 'stopped' : 'none';
-  if (!source.answers) return 'unknown';
-  if (source.status === null) return 'unknown';
-  return source.status.state === 'active' ? 'active' : 'standby';
+  if (state !== 'running' || server === null) return 'unknown';
+  if (!server.answers && server.absent) return server.stopped ? 'stopped' : 'none';
+  if (!server.answers) return 'unknown';
+  if (server.status === null) return 'unknown';
+  return server.status.state === 'active' ? 'active' : 'standby';
 }

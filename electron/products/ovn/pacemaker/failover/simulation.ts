@@ -23,9 +23,12 @@ export interface CrmSimulation {
   /** The placement before the scheduler's actions, without the nodes that fail. */
   readonly before: readonly ResourcePlacement[];
   readonly after: readonly ResourcePlacement[];
-  /** The nodes that it would fence first. */
+  /** The nodes that the scheduler would fence first. */
   readonly fences: readonly string[];
-  /** The nodes with the highest promotion score. Which of several is promoted depends on the order of the instances. */
+  /**
+   * The nodes with the highest promotion score. If there are several, the order of the instances decides which is
+   * promoted.
+   */
   readonly favourites: readonly string[];
   /**
    * The scheduler's errors and warnings, errors first, each once and without the name of the function that logged it.
@@ -37,27 +40,30 @@ export interface CrmSimulation {
  * Returns the arguments of a command that simulates the failure of these nodes in the CIB on stdin. It contacts no
  * daemon. The quorum stays as it is in the CIB.
  */
-export const buildCrmSimulateArgv = (without: readonly string[]): readonly string[] => [
+export const buildCrmSimulateArgv = (failedNodes: readonly string[]): readonly string[] => [
   ...['crm_simulate', '--xml-pipe', '--simulate', '--show-scores', '-VV', '--output-as=xml'],
-  ...without.map((node) => `--node-fail=${node}`),
+  ...failedNodes.map((node) => `--node-fail=${node}`),
 ];
 
 /**
- * Parses the output of {@link buildCrmSimulateArgv} in Pacemaker 2.1 (xml/api/crm_simulate-2.25.rng). Lines on stderr
- * look like `(schedule_fencing_and_shutdowns) warning: Node node-2 is unclean but cannot be fenced`.
+ * Parses the output of the command from {@link buildCrmSimulateArgv} in Pacemaker 2.1 (xml/api/crm_simulate-2.25.rng).
+ * Lines on stderr look like `(schedule_fencing_and_shutdowns) warning: Node node-2 is unclean but cannot be fenced`.
  * @throws LabError 'source/unreadable'
  */
-export function parseCrmSimulation({ stdout, stderr }: ClusterQueryResult, without: readonly string[]): CrmSimulation {
+export function parseCrmSimulation(
+  { stdout, stderr }: ClusterQueryResult,
+  failedNodes: readonly string[],
+): CrmSimulation {
   const root = parsePacemakerXml(stdout, 'pacemaker-result');
   const scores = xmlDescendants(root, 'promotion_score')
     .map((one) => ({ node: xmlAttribute(one, 'node'), score: parseScoreValue(xmlAttribute(one, 'score')) }))
-    .filter(({ node }) => node !== '' && !without.includes(node));
+    .filter(({ node }) => node !== '' && !failedNodes.includes(node));
   const highestScore = Math.max(...scores.map(({ score }) => score));
   const listMessagesOfLevel = (level: string) =>
     [...stderr.matchAll(new RegExp(`^\\(\\w+\\)\\s+${level}: ([^|\\n]+)`, 'gm'))].map(([, text = '']) => text.trim());
   return {
-    before: listPlacements(xmlChild(root, 'cluster_status'), without),
-    after: listPlacements(xmlChild(root, 'revised_cluster_status'), without),
+    before: listPlacements(xmlChild(root, 'cluster_status'), failedNodes),
+    after: listPlacements(xmlChild(root, 'revised_cluster_status'), failedNodes),
     fences: xmlDescendants(root, 'fencing_action')
       .filter((one) => xmlAttribute(one, 'op') !== 'on')
       .map((one) => xmlAttribute(one, 'target')),
@@ -76,17 +82,17 @@ const routineMessagePattern =
  * Lists the resources on online nodes. Failed nodes are filtered out, because an unmanaged resource is still listed on
  * them.
  */
-function listPlacements(status: Element | null, without: readonly string[]): readonly ResourcePlacement[] {
-  const online = xmlChildren(xmlChild(status, 'nodes'), 'node')
+function listPlacements(clusterStatus: Element | null, failedNodes: readonly string[]): readonly ResourcePlacement[] {
+  const onlineNodes = xmlChildren(xmlChild(clusterStatus, 'nodes'), 'node')
     .filter((node) => isXmlAttributeTrue(node, 'online'))
     .map((node) => xmlAttribute(node, 'name'));
-  return xmlDescendants(xmlChild(status, 'resources'), 'resource').flatMap((one) =>
+  return xmlDescendants(xmlChild(clusterStatus, 'resources'), 'resource').flatMap((one) =>
     xmlChildren(one, 'node')
       .map((node) => ({
         resource: xmlAttribute(one, 'id'),
         node: xmlAttribute(node, 'name'),
         role: xmlAttribute(one, 'role'),
       }))
-      .filter(({ node }) => online.includes(node) && !without.includes(node)),
+      .filter(({ node }) => onlineNodes.includes(node) && !failedNodes.includes(node)),
   );
 }

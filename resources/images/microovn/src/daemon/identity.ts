@@ -10,16 +10,20 @@ const VALIDITY_DAYS = 3650;
 /** The identity of this node as a member, stored in the state directory. */
 export interface MemberIdentity {
   readonly name: string;
-  /** `ip:port` of its daemon. */
+  /** The address of its daemon, as `ip:port`. */
   readonly address: string;
+  /** The address of its Geneve tunnels. */
   readonly encapIp: string;
-  /** Identifies this member to others. */
+  /** The certificate and key that identify this member to others. */
   readonly server: KeyPair;
-  /** Shared by all members, for port 6686 and for the cluster database. */
+  /**
+   * The certificate and key that all members share, for the API between members (port 6686) and for the cluster
+   * database.
+   */
   readonly cluster: KeyPair;
 }
 
-/** Information about another member that is also available without the database. */
+/** What this node stores about another member in its truststore, so that it is available without the database. */
 export interface TrustedMember {
   readonly name: string;
   readonly address: string;
@@ -65,9 +69,9 @@ export function loadIdentity(paths: MicroOvnPaths): MemberIdentity | null {
   if (values === null) return null;
   const { name, address, encap_ip: encapIp } = values;
   if (name === undefined || address === undefined || encapIp === undefined) return null;
-  const readKeyPair = (certificate: string, key: string): KeyPair => ({
-    certificate: readFileSync(certificate, 'utf8'),
-    key: readFileSync(key, 'utf8'),
+  const readKeyPair = (certificatePath: string, keyPath: string): KeyPair => ({
+    certificate: readFileSync(certificatePath, 'utf8'),
+    key: readFileSync(keyPath, 'utf8'),
   });
   return {
     name,
