@@ -111,7 +111,7 @@ function buildTreeLayout(gridPositions: ReadonlyMap<string, WorldPoint>, form: F
   const rowYs = [...new Set([...positions.values()].map(({ y }) => y))].toSorted((a, b) => a - b);
   return {
     baseForm: form,
-    nodeSize: nodeSize,
+    nodeSize,
     pitch,
     spacePerNode: { width: nodeSize.width + getFormGap(form), height: pitch.height },
     hasTunnelArcs: false,
@@ -169,7 +169,7 @@ function buildRowLayout(
   const linkOffsetX = nodeSize.width / 2 - 10 - busLineCount * dropGap;
   return {
     baseForm: form,
-    nodeSize: nodeSize,
+    nodeSize,
     pitch,
     spacePerNode: pitch,
     hasTunnelArcs: surroundings.hasTunnelArcs,

@@ -85,9 +85,9 @@ export async function forecastFailovers({ runQuery, node, mon, resource }: Forec
   const simulateLoss = async (nodes: readonly string[]): Promise<SimulatedLoss> => {
     const lostNodes = nodes.toSorted();
     const outcome = await scheduler.simulateFailure(lostNodes);
-    if (outcome.works) return { lostNodes: lostNodes, active: outcome.isTie ? null : outcome.active };
+    if (outcome.works) return { lostNodes, active: outcome.isTie ? null : outcome.active };
     return {
-      lostNodes: lostNodes,
+      lostNodes,
       obstacle: {
         predictedAction: outcome.predictedAction,
         ...(await findCause(scheduler, lostNodes, ({ works }) => works)),
