@@ -1,6 +1,6 @@
 /**
- * The codes of all errors, in the form `area/reason`. Screens decide by the code, show the message and offer
- * the fix. The command line maps codes to exit codes: `input/*` is 2, `engine/unreachable` and `engine/denied`
+ * The codes of all errors, in the form `area/problem`. The app decides by the code what to do, shows the message and
+ * offers the fix. The command line maps codes to exit codes: `input/*` is 2, `engine/unreachable` and `engine/denied`
  * are 3, the rest 1.
  */
 export type ErrorCode =
@@ -42,7 +42,10 @@ export type ErrorReason =
   | 'empty-file' // a user's file is empty
   | 'no-machines'; // the lab needs virtual machines, and would not get them
 
-/** The `field` of an error about an action of a recipe. Scripts rely on this value. */
+/**
+ * The `field` of an error about an action of a recipe. JSON output calls an action `flow`, and scripts rely on this
+ * value.
+ */
 export const actionField = 'flow';
 
 /** A position in a text. Both numbers count from 1. */
@@ -68,9 +71,9 @@ export interface WireError {
   readonly at?: TextPosition;
   /** The output of the program or the error of the engine, with masked secrets. */
   readonly detail?: string;
-  /** The other errors, if several inputs were wrong. Each has another `field`, or another position in it. */
+  /** The further errors, if several inputs were wrong. Each is about another `field`, or another position in it. */
   readonly others?: readonly WireError[];
-  /** With `input/unapproved`: the hash for `recipe.look` and `recipe.approve`. */
+  /** With `input/unapproved`: the hash of the recipe version that the user has to review and approve. */
   readonly recipeVersion?: string;
 }
 

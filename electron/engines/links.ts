@@ -11,10 +11,7 @@ import type { SidecarSpec } from './specs.ts';
 export interface LinkChangeOptions {
   /** Cancels a change that has not started yet. A change that has started runs to completion. */
   readonly signal: AbortSignal;
-  /**
-   * Returns the tag of `net`, the image of sidecars, and builds the image if necessary. Only needed, and only called,
-   * for new faults.
-   */
+  /** Returns the tag of the sidecar image, and builds the image if necessary. It is only needed for new faults. */
   readonly image?: () => Promise<string>;
   /** Called as each engine call starts, with the equivalent shell command and a promise of the call's completion. */
   readonly onCommand?: (line: string, done: Promise<unknown>) => void;
@@ -24,8 +21,8 @@ export interface LinkChangeOptions {
 export type LinkEdit = (current: readonly LabLink[]) => readonly LabLink[];
 
 /**
- * Injects faults (loss, delay, rate limits) into the links between nodes. Active faults appear in `FoundNetwork.links`,
- * and each change emits an event of kind `network`.
+ * Injects faults (loss, delay, rate limits) into the links between nodes. The engine lists the active faults with a
+ * lab's networks, and emits an event of kind `network` for each change.
  */
 export interface EngineLinks {
   /**
@@ -37,18 +34,17 @@ export interface EngineLinks {
   change(lab: string, edit: LinkEdit, options: LinkChangeOptions): Promise<readonly LabLink[]>;
   /**
    * Returns the shell commands that `change` would report, without changing anything.
-   * @param image tag of the image `net`
    * @throws as `change`
    */
-  previewCommands(lab: string, edit: LinkEdit, image: string): Promise<readonly string[]>;
+  previewCommands(lab: string, edit: LinkEdit, sidecarImageTag: string): Promise<readonly string[]>;
   /**
-   * Tests the kernel features that sidecars need. Absent if the engine cannot test them without a node.
-   * @param image tag of the image `net`, which has to exist
+   * Tests the kernel features that sidecars need. The image has to exist. Absent if the engine cannot test them without
+   * a node.
    */
-  check?(image: string): Promise<readonly KernelCheck[]>;
+  check?(sidecarImageTag: string): Promise<readonly KernelCheck[]>;
 }
 
-/** Returns the link faults in the listing of one lab. */
+/** Returns the link faults that are recorded in a lab's networks. */
 export const listFoundLinks = ({ networks }: Pick<FoundResources, 'networks'>): readonly LabLink[] =>
   listLabLinks({ networks: networks.map((network) => ({ ...network, role: network.labels[labelKeys.role] ?? '' })) });
 
@@ -67,8 +63,8 @@ export function withLinksLock<T>(lab: string, signal: AbortSignal | null, work: 
 }
 
 /**
- * Runs sidecars: programs from the image `net` that share the network namespace of a node. Docker and Podman run each
- * in its own container, which is removed with the node.
+ * Runs sidecars: programs from the sidecar image (`net`) that share the network namespace of a node. Docker and Podman
+ * run each in its own container, which is removed with the node.
  */
 export interface EngineSidecars {
   /**

@@ -3,22 +3,22 @@ import type { ChallengeView } from '../../shared/model/challenge.ts';
 import type { Shell } from '../lib/shell.svelte.ts';
 import { words } from '../lib/words.ts';
 
-const text = words.challenge;
+const challengeTexts = words.challenge;
 
 type ChallengeMethod = 'challenge.check' | 'challenge.hint' | 'challenge.giveUp' | 'challenge.close';
 
 /** The state of the open lab's challenge, and the handlers for the buttons of the challenge pane. */
 export class ChallengeState {
   #view = $state.raw<ChallengeView | null>(null);
-  #busy = $state<ChallengeMethod | null>(null);
+  #pendingCall = $state<ChallengeMethod | null>(null);
   #error = $state.raw<WireError | null>(null);
-  #hasOpenedShell = false;
+  #hasOpenedTerminal = false;
 
-  /** @param showShell opens a terminal on any node, and returns false if no node is known yet */
+  /** @param openTerminal opens a terminal on any node, and returns false if no node is known yet */
   constructor(
     private readonly shell: Shell,
     private readonly lab: string,
-    private readonly showShell: () => boolean,
+    private readonly openTerminal: () => boolean,
   ) {}
 
   /** Subscribes to the lab's challenge, and returns the function that unsubscribes. Call it in an `$effect`. */
@@ -27,7 +27,7 @@ export class ChallengeState {
 
   /** Opens a terminal once the challenge is running, because challenges are solved in one. Call it in an `$effect`. */
   readonly openShell = (): void => {
-    if (this.#view?.state === 'running' && !this.#hasOpenedShell) this.#hasOpenedShell = this.showShell();
+    if (this.#view?.state === 'running' && !this.#hasOpenedTerminal) this.#hasOpenedTerminal = this.openTerminal();
   };
 
   get view(): ChallengeView | null {
@@ -35,7 +35,7 @@ export class ChallengeState {
   }
   /** The RPC call in progress, or null. */
   get busy(): ChallengeMethod | null {
-    return this.#busy;
+    return this.#pendingCall;
   }
   /** The error of the last call, or null if it succeeded. */
   get error(): WireError | null {
@@ -43,23 +43,24 @@ export class ChallengeState {
   }
 
   async call(name: ChallengeMethod): Promise<void> {
-    [this.#busy, this.#error] = [name, null];
+    this.#pendingCall = name;
+    this.#error = null;
     try {
       await this.shell.client.call(name, { lab: this.lab });
     } catch (thrown) {
       this.#error = toWireError(thrown);
     } finally {
-      this.#busy = null;
+      this.#pendingCall = null;
     }
   }
 
-  /** Gives up after confirmation. In a question, `cancelTitle` labels the cancel button and `go` the confirm button. */
+  /** Gives up after confirmation. */
   async giveUp(): Promise<void> {
     const question = {
-      title: text.giveUpAsk,
-      lead: text.giveUpLead,
+      title: challengeTexts.giveUpAsk,
+      lead: challengeTexts.giveUpLead,
       cancelTitle: words.common.cancel,
-      confirmTitle: text.giveUpGo,
+      confirmTitle: challengeTexts.giveUpGo,
     };
     if (await this.shell.questions.ask(question)) await this.call('challenge.giveUp');
   }
@@ -68,13 +69,13 @@ export class ChallengeState {
   async restart(): Promise<void> {
     const { shell, lab } = this;
     const question = {
-      title: text.againAsk,
-      lead: text.againLead(lab),
+      title: challengeTexts.againAsk,
+      lead: challengeTexts.againLead(lab),
       cancelTitle: words.common.cancel,
-      confirmTitle: text.againGo,
+      confirmTitle: challengeTexts.againGo,
     };
     if (!(await shell.questions.ask({ ...question, danger: true }))) return;
-    // During this call, the run page of the old lab's destruction replaces this screen, so navigate back afterwards.
+    // During this call, the app switches to the page that shows the old lab's destruction, so navigate back afterwards.
     const started = await shell.attempt(shell.callApproved('challenge.again', { lab }));
     if (started === undefined) return;
     shell.followRun(lab, started.runId, 'deploy');

@@ -2,41 +2,41 @@
   /** A quorum meter: one bar per voter, filled if it responds, and a line that marks the majority. */
   interface Props {
     /** The number of voters. */
-    voters: number;
+    voterCount: number;
     /** The number of voters that are responding. */
-    answering: number;
+    respondingCount: number;
     /** The number of votes in a majority. The line is drawn after this many bars. */
-    needed: number;
+    majority: number;
     /** Whether one of the responding voters is the leader. */
-    led: boolean;
+    hasLeader: boolean;
     /** The size of a bar: `large` is 12 x 28 pixels, for the strip above a lab; `small` is 8 x 14, for lists. */
     size?: 'large' | 'small';
     tone?: 'plain' | 'warn' | 'danger' | 'dimmed';
     /** The accessible name. Omit it if the numbers are shown beside the meter. */
-    name?: string;
+    label?: string;
   }
-  let { voters, answering, needed, led, size = 'large', tone = 'plain', name }: Props = $props();
+  let { voterCount, respondingCount, majority, hasLeader, size = 'large', tone = 'plain', label }: Props = $props();
 
   // There are at least as many bars as a majority needs, because the line follows the last of those.
-  const bars = $derived(Array.from({ length: Math.max(voters, needed) }, (_, index) => index));
+  const barIndexes = $derived(Array.from({ length: Math.max(voterCount, majority) }, (_, index) => index));
   /**
    * Returns the CSS classes of a bar. The responding voters come first, and the first of them stands for the leader.
    */
-  function getBarClass(bar: number): string {
-    if (bar >= answering) return 'off';
-    return bar === 0 && led ? 'on lead' : 'on';
+  function getBarClass(barIndex: number): string {
+    if (barIndex >= respondingCount) return 'off';
+    return barIndex === 0 && hasLeader ? 'on lead' : 'on';
   }
 </script>
 
 <span
   class="meter {size} {tone}"
-  role={name === undefined ? undefined : 'img'}
-  aria-label={name}
-  aria-hidden={name === undefined ? 'true' : undefined}
+  role={label === undefined ? undefined : 'img'}
+  aria-label={label}
+  aria-hidden={label === undefined ? 'true' : undefined}
 >
-  {#each bars as bar (bar)}
-    <i class={getBarClass(bar)}></i>
-    {#if bar + 1 === needed}<u></u>{/if}
+  {#each barIndexes as barIndex (barIndex)}
+    <i class={getBarClass(barIndex)}></i>
+    {#if barIndex + 1 === majority}<u></u>{/if}
   {/each}
 </span>
 

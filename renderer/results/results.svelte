@@ -39,25 +39,26 @@
   snapshots.follow();
   /** Whether the results of all labs are listed, even within a lab's screen. */
   let showsAll = $state(false);
-  let kind = $state<ResultRowKind | null>(null);
-  let main = $state<HTMLElement | null>(null);
+  let kindFilter = $state<ResultRowKind | null>(null);
+  let mainElement = $state<HTMLElement | null>(null);
+  const hasEngine = $derived(shell.canDeploy);
 
   /** Whether a lab is known to be destroyed. While no engine is available, a lab that is not listed can still exist. */
-  const isGone = (name: string) => shell.canDeploy && stores.labs !== null && stores.lab(name) === undefined;
+  const isGone = (name: string) => hasEngine && stores.labs !== null && stores.lab(name) === undefined;
   const allRows = $derived(buildResultRows(stores.results ?? [], snapshots.all ?? [], isGone));
   const labRows = $derived(allRows.filter((row) => lab === null || showsAll || belongsToLab(row, lab)));
-  const rows = $derived(labRows.filter((row) => kind === null || row.kind === kind));
-  /** The id of the row that the route selects. If it selects none, the newest row is shown. */
+  const rows = $derived(labRows.filter((row) => kindFilter === null || row.kind === kindFilter));
+  /** The id of the row that the route selects, if any. The special id `snapshotsResultId` selects none. */
   const requestedId = $derived(id === snapshotsResultId ? undefined : id);
   const shownRow = $derived(requestedId === undefined ? rows[0] : allRows.find((row) => row.id === requestedId));
   const shownId = $derived(shownRow?.id);
-  const awaitsSnapshots = $derived(snapshots.all === null && snapshots.error === null && shell.canDeploy);
+  const awaitsSnapshots = $derived(snapshots.all === null && snapshots.error === null && hasEngine);
   const isLoading = $derived(stores.results === null || awaitsSnapshots);
 
-  // `snapshotsResultId` in the route selects no result. Instead, it sets the filters to show the lab's snapshots.
+  // The special id sets the filters to show the lab's snapshots.
   $effect.pre(() => {
     if (id !== snapshotsResultId) return;
-    kind = 'snapshot';
+    kindFilter = 'snapshot';
     showsAll = false;
   });
   // A link can lead to a result that the filters hide, so widen them.
@@ -65,13 +66,13 @@
     if (shownId === undefined) return;
     untrack(() => {
       if (!labRows.some((row) => row.id === shownId)) showsAll = true;
-      if (!rows.some((row) => row.id === shownId)) kind = null;
+      if (!rows.some((row) => row.id === shownId)) kindFilter = null;
     });
   });
 
   /** Applies the list's filters, and clears the selection if they hide the selected result. */
   function applyFilter(filter: { readonly showsAll: boolean; readonly kind: ResultRowKind | null }): void {
-    ({ showsAll, kind } = filter);
+    ({ showsAll, kind: kindFilter } = filter);
     if (!rows.some((row) => row.id === id)) router.replace(resultsRoute(lab));
   }
 
@@ -79,24 +80,24 @@
     await snapshots.reload();
     router.replace(resultsRoute(lab));
     // The button that had the focus has disappeared with the snapshot.
-    main?.focus();
+    mainElement?.focus();
   }
 </script>
 
-<main id="main" tabindex="-1" data-region="main" aria-label={words.title} bind:this={main}>
+<main id="main" tabindex="-1" data-region="main" aria-label={words.title} bind:this={mainElement}>
   <ResultList
     {lab}
     {rows}
     {shownId}
     {showsAll}
-    {kind}
+    kind={kindFilter}
     note={snapshots.error === null ? null : words.list.noSnapshots(snapshots.error.message)}
     onFilter={applyFilter}
   />
   {#if shownRow !== undefined}
     {#key shownRow.id}
       {#if 'result' in shownRow.source}
-        <ResultDetail row={shownRow} result={shownRow.source.result} all={allRows} {lab} {onRunAgain} />
+        <ResultDetail row={shownRow} result={shownRow.source.result} {allRows} {lab} {onRunAgain} />
       {:else}
         <SnapshotDetail row={shownRow} snapshot={shownRow.source.snapshot} isGone={isGone(shownRow.lab)} {onRemoved} />
       {/if}
@@ -106,15 +107,16 @@
       <h1 class="unseen">{words.title}</h1>
       {#if isLoading}<p class="dim">{words.loading}</p>
       {:else if requestedId !== undefined}<Empty title={words.unknown.title} text={words.unknown.text(maxResults)} />
-      {:else if kind === 'snapshot' && lab !== null && !isGone(lab)}
-        {@const take = () => void shell.attempt(new SnapshotTasks(shell).take(lab))}
+      {:else if kindFilter === 'snapshot' && lab !== null && !isGone(lab)}
+        {@const takeSnapshot = () => void shell.attempt(new SnapshotTasks(shell).take(lab))}
         <Empty title={pageWords.snapshots.none} text={pageWords.snapshots.noneText(lab)}>
-          {#snippet action()}<Button kind="primary" icon={Camera} onclick={take}>
+          {#snippet action()}<Button kind="primary" icon={Camera} onclick={takeSnapshot}>
               {pageWords.snapshots.take}
             </Button>{/snippet}
         </Empty>
       {:else}
-        <Empty title={words.none.title(kind === null ? undefined : words.kinds[kind][1])} text={words.none.text} />
+        {@const [, pluralKindLabel] = kindFilter === null ? [] : words.kinds[kindFilter]}
+        <Empty title={words.none.title(pluralKindLabel)} text={words.none.text} />
       {/if}
     </div>
   {/if}

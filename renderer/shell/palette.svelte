@@ -23,7 +23,7 @@
    * the labs.
    */
   let selectedId = $state<string | null>(null);
-  let field = $state<HTMLInputElement | null>(null);
+  let searchInput = $state<HTMLInputElement | null>(null);
 
   const matches = $derived(searchPaletteActions(shell.actions.all, query, lab));
   /** The index of the entry that Enter runs, or -1 if there is none. */
@@ -33,7 +33,10 @@
       : matches.findIndex(({ action }) => action.id === selectedId),
   );
   const activeMatch = $derived(matches[activeIndex]);
-  /** Whether Enter runs nothing because the best match would change a lab other than the open one. */
+  /**
+   * Whether Enter runs nothing. No entry is active by default if the best match would change a lab other than the open
+   * one.
+   */
   const isBestMatchInOtherLab = $derived(activeMatch === undefined && matches.length > 0 && selectedId === null);
 
   function run(action: PaletteAction): void {
@@ -45,13 +48,13 @@
   function onkeydown(event: KeyboardEvent): void {
     const lastIndex = matches.length - 1;
     const entriesPerPage = 8;
-    const indexByKey: Record<string, number> = {
+    const targetIndexByKey: Record<string, number> = {
       ArrowDown: activeIndex >= lastIndex ? 0 : activeIndex + 1,
       ArrowUp: activeIndex <= 0 ? lastIndex : activeIndex - 1,
       PageDown: Math.min(lastIndex, activeIndex + entriesPerPage),
       PageUp: Math.max(0, activeIndex - entriesPerPage),
     };
-    const targetIndex = indexByKey[event.key];
+    const targetIndex = targetIndexByKey[event.key];
     if (targetIndex !== undefined) {
       event.preventDefault();
       selectedId = matches[targetIndex]?.action.id ?? null;
@@ -63,12 +66,12 @@
   }
 </script>
 
-<Dialog open title={words.palette.title} width={600} {onClose} focus={() => field}>
+<Dialog open title={words.palette.title} width={600} {onClose} focus={() => searchInput}>
   <div class="palette">
-    <div class="ask">
+    <div class="search-row">
       <Icon icon={Search} />
       <input
-        bind:this={field}
+        bind:this={searchInput}
         bind:value={query}
         oninput={() => (selectedId = null)}
         {onkeydown}
@@ -117,7 +120,7 @@
 </Dialog>
 
 <style>
-  .ask {
+  .search-row {
     display: flex;
     align-items: center;
     gap: 8px;
@@ -127,7 +130,7 @@
     border-radius: var(--r-4);
     color: var(--ink-3);
   }
-  .ask:focus-within {
+  .search-row:focus-within {
     border-color: var(--accent);
     outline: 1px solid var(--accent);
   }

@@ -3,7 +3,8 @@
   import NameDialog from './name-dialog.svelte';
   import { SnapshotTasks } from './snapshot-tasks.ts';
 
-  // Mounts the dialog that names a new snapshot, which any page can request through `shell.snapshotDialogs`.
+  // Mounts the dialog that names a new snapshot. Any page can open it by setting `shell.snapshotDialogs.lab` to the
+  // name of a lab.
   const shell = getShell();
   const { snapshotDialogs } = shell;
   const tasks = new SnapshotTasks(shell);

@@ -7,7 +7,7 @@ import { nodeVerbs } from '../../shared/text/node-verbs.ts';
 import type { LabAction } from '../../shared/walkthrough/walkthrough.ts';
 import { words } from '../lib/words.ts';
 
-const text = words.walkthrough.action;
+const actionWords = words.walkthrough.action;
 
 /** Looks up the display titles of a recipe's action and of a recipe. */
 export interface ActionTitleLookup {
@@ -16,42 +16,43 @@ export interface ActionTitleLookup {
 }
 
 /** Describes what a `quorate` command in a walkthrough does, e.g. `Kill node-1`. */
-export function describeWalkthroughAction(action: LabAction, names: ActionTitleLookup): string {
+export function describeWalkthroughAction(action: LabAction, titles: ActionTitleLookup): string {
   switch (action.verb) {
     case 'node':
-      return `${nodeVerbs[action.action]} ${action.node === null ? text.allNodes : formatNodeOrRole(action.node)}`;
+      return `${nodeVerbs[action.action]} ${action.node === null ? actionWords.allNodes : formatNodeOrRole(action.node)}`;
     case 'disk':
-      return formatDiskFaultTitle(action.fault, action.node === null ? text.allNodes : formatNodeOrRole(action.node));
+      return formatDiskFaultTitle(
+        action.fault,
+        action.node === null ? actionWords.allNodes : formatNodeOrRole(action.node),
+      );
     case 'add-member':
-      return text.add;
+      return actionWords.add;
     case 'remove-member':
-      return text.remove(formatNodeOrRole(action.node), action.force);
+      return actionWords.remove(formatNodeOrRole(action.node), action.force);
     case 'replace-member':
-      return text.replace(formatNodeOrRole(action.node), action.force);
+      return actionWords.replace(formatNodeOrRole(action.node), action.force);
     case 'do': {
       const settings = Object.entries(action.settings).map(([key, value]) => `${key}=${value}`);
-      return text.do(
-        recipeActionTitle(
-          { title: names.action(action.id) ?? action.id },
-          action.node && formatNodeOrRole(action.node),
-        ),
-        settings,
-      );
+      const title = titles.action(action.id) ?? action.id;
+      const target = action.node ? formatNodeOrRole(action.node) : action.node;
+      return actionWords.do(recipeActionTitle({ title }, target), settings);
     }
     case 'capture':
-      return text.capture(describeCaptureScope(action.request));
+      return actionWords.capture(describeCaptureScope(action.request));
     case 'drill':
-      return text.drill(action.asked);
+      return actionWords.drill(action.asked);
     case 'link':
-      return text.link(action.links);
+      return actionWords.link(action.links);
     case 'partition':
       return describePartitionRequest(action.partition);
     case 'heal':
-      return text.heal;
+      return actionWords.heal;
     case 'experiment':
-      return text.experiment(action.source);
-    case 'deploy':
-      return text.deploy(names.recipe(action.needs.recipe) ?? action.needs.recipe, action.needs.nodes);
+      return actionWords.experiment(action.source);
+    case 'deploy': {
+      const { recipe, nodes: nodeCount } = action.needs;
+      return actionWords.deploy(titles.recipe(recipe) ?? recipe, nodeCount);
+    }
     default:
       return assertNever(action);
   }

@@ -16,21 +16,21 @@ export async function copyOutOfNode(
   signal: AbortSignal,
 ): Promise<void> {
   let resumeProgramOutput = () => {};
-  // In object mode the stream does not concatenate the chunks.
+  // Object mode passes each chunk on as it is, instead of concatenating the chunks.
   const output = new Readable({ objectMode: true, signal, read: () => resumeProgramOutput() });
-  // The `for await` loop below receives the error.
+  // Avoid an unhandled `error` event. The `for await` loop below receives the error too.
   output.on('error', () => undefined);
-  const program = await startCopyProgram(endpoint, 'send-files', [path], (attached) => {
-    resumeProgramOutput = () => attached.resume();
-    attached.onData((bytes) => {
-      if (!output.destroyed && !output.push(bytes)) attached.pause();
+  const program = await startCopyProgram(endpoint, 'send-files', [path], (attachedProcess) => {
+    resumeProgramOutput = () => attachedProcess.resume();
+    attachedProcess.onData((bytes) => {
+      if (!output.destroyed && !output.push(bytes)) attachedProcess.pause();
     });
   });
   // Ends the stream after the output that is still buffered.
   const endOutput = () => void output.push(null);
   program.ended.then(endOutput, endOutput);
   const pendingFrames: [type: string, number: number, content: Buffer][] = [];
-  // Frames of type `B` carry the bytes of a file, and may be delivered in pieces.
+  // The second argument is the type of the frames that carry a file's bytes. These may be delivered in pieces.
   const reader = new FrameReader((...frame) => pendingFrames.push(frame), 'B');
   try {
     for await (const chunk of output as AsyncIterable<Uint8Array>) {
@@ -38,11 +38,11 @@ export async function copyOutOfNode(
       for (const frame of pendingFrames.splice(0)) {
         signal.throwIfAborted();
         await target.receiveFrame(...frame);
-        const isEndOfCopy = frame[0] === 'E';
+        const [type] = frame;
+        const isEndOfCopy = type === 'E';
         if (isEndOfCopy) return;
       }
-      // Output that is not a frame is the engine's error message, which the engine sends if it cannot start the
-      // program.
+      // If the engine cannot start the program, it sends its own error message, which is not a frame.
       if (nonFrameOutput !== null) throw createInvalidCopyError(JSON.stringify(nonFrameOutput.slice(0, 200)));
     }
     // The output ended without the final frame. If the program failed, this throws its error.

@@ -27,7 +27,7 @@ type CopyCli = Pick<EngineCliContext, 'engine' | 'detectEngine' | 'signal' | 'wi
 interface CopyRequest {
   readonly direction: 'in' | 'out';
   readonly node: string;
-  /** The path in the node. A relative path starts at the working directory of commands. */
+  /** A relative path starts at the working directory of commands in the node. */
   readonly remote: string;
   readonly local: string;
 }
@@ -51,33 +51,37 @@ export async function runCopyCommand(
   const { engine, signal } = cli;
   assertEngineReady(await cli.detectEngine());
   const endpoint = { engine, node: await resolveRunningNode(cli, lab, request.node), user: options.user };
-  const skipped: string[] = [];
-  const note = (text: string) => void cli.stderr.write(`${escapeControlCharacters(text)}\n`);
-  const remarks: CopyRemarks = { note, skip: (text) => void skipped.push(escapeControlCharacters(text)) };
+  const skipMessages: string[] = [];
+  const printNote = (text: string) => void cli.stderr.write(`${escapeControlCharacters(text)}\n`);
+  const remarks: CopyRemarks = {
+    note: printNote,
+    skip: (text) => void skipMessages.push(escapeControlCharacters(text)),
+  };
   // Opens a local target that is a named pipe or a device.
   const openSink = (path: Buffer) =>
-    openSpecialFile(path, signal, () => note(`Waiting for a reader of ${path.toString()}.`));
+    openSpecialFile(path, signal, () => printNote(`Waiting for a reader of ${path.toString()}.`));
   const name = getCopyName(request.remote, posix.basename(request.remote));
   // Only a copy out of the node has a local target.
-  const target = request.direction === 'out' ? new LocalCopyTarget(request.local, name, remarks, openSink) : null;
+  const localTarget = request.direction === 'out' ? new LocalCopyTarget(request.local, name, remarks, openSink) : null;
   try {
-    await (target === null
+    await (localTarget === null
       ? copyIn(endpoint, request, remarks, signal)
-      : copyOutOfNode(endpoint, request.remote, target, signal));
+      : copyOutOfNode(endpoint, request.remote, localTarget, signal));
   } catch (error) {
     if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
-    // Only errors of `node:fs` are converted. A full disk or an I/O error is a failure; any other one is invalid input.
+    // Only errors of `node:fs` are converted.
     if (error instanceof LabError || !(error instanceof Error && 'code' in error)) throw error;
-    const code = hasFsErrorCode(error, 'ENOSPC', 'EDQUOT', 'EFBIG', 'EIO', 'EPIPE')
-      ? 'command/failed'
-      : 'input/invalid';
+    const isStorageFailure = hasFsErrorCode(error, 'ENOSPC', 'EDQUOT', 'EFBIG', 'EIO', 'EPIPE');
+    const code = isStorageFailure ? 'command/failed' : 'input/invalid';
     // The error's own message would name a temporary file, so the final path is shown instead.
     const why =
-      target !== null && 'syscall' in error ? `${target.current.toString()}: ${describeFsError(error)}` : error.message;
+      localTarget !== null && 'syscall' in error
+        ? `${localTarget.current.toString()}: ${describeFsError(error)}`
+        : error.message;
     throw new LabError(code, escapeControlCharacters(`${from} cannot be copied to ${to}: ${why}`), { cause: error });
   }
-  if (skipped.length > 0)
-    throw new LabError('command/failed', 'Not everything was copied.', { detail: skipped.join('\n') });
+  if (skipMessages.length > 0)
+    throw new LabError('command/failed', 'Not everything was copied.', { detail: skipMessages.join('\n') });
   if (options.json === true) cli.stdout.write(`${formatJsonOutput('cp', { lab, from, to }, 2)}\n`);
   return 0;
 }
@@ -113,15 +117,18 @@ async function copyIn(
  * Returns the name that the copy gets. As with `cp`, a path that ends in `.` or `..`, such as `folder/.`, means the
  * contents of that folder. The name is then `.`.
  */
-const getCopyName = (typedPath: string, name: string): string =>
-  name === '' || /(^|[/\\])\.\.?[/\\]*$/.test(typedPath) ? '.' : name;
+function getCopyName(typedPath: string, baseName: string): string {
+  const endsInDots = /(^|[/\\])\.\.?[/\\]*$/.test(typedPath);
+  return baseName === '' || endsInDots ? '.' : baseName;
+}
 
 /** Parses the two paths of `quorate cp`, exactly one of which must be `NODE:PATH`. @throws LabError 'input/invalid' */
 export function parseCopyPaths(from: string, to: string): CopyRequest {
   const [fromMatch, toMatch] = [nodePathPattern.exec(from), nodePathPattern.exec(to)];
   const [, node, remote] = fromMatch ?? toMatch ?? [];
   const local = fromMatch === null ? from : to;
-  if (node === undefined || remote === undefined || (fromMatch !== null && toMatch !== null))
+  const areBothInNodes = fromMatch !== null && toMatch !== null;
+  if (node === undefined || remote === undefined || areBothInNodes)
     throw new LabError('input/invalid', 'Exactly one of the two paths must be in a node.', {
       fix: 'Write it as NODE:PATH, e.g. node-1:/tmp. Start a local name that has a colon with ./',
     });

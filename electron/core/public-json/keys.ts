@@ -1,18 +1,22 @@
 /**
- * The type of a JSON value that has no keys of its own. `flag` is true or absent, `value` can have several types, and
- * `any` is an object whose keys are data.
+ * The type of a JSON value that is published as a whole, without a list of its keys.
+ * - `flag`: true or absent.
+ * - `value`: a primitive that can have several types.
+ * - `any`: an object with arbitrary keys.
  */
 export type JsonLeafType = 'text' | 'number' | 'boolean' | 'flag' | 'value' | 'any';
 
 /**
- * A table that maps a value of the internal model (`Model`) to its public JSON (`Json`), which is a stable interface.
- * For example, `{ name: 'text', ports: ['number'] }` publishes a string and a list of numbers. A table is one of:
+ * A *table* of keys, which maps a value of the internal model (`Model`) to its stable public JSON (`Json`). For
+ * example, `{ name: 'text', ports: ['number'] }` publishes a string and a list of numbers. A table is one of:
  * - a leaf type such as `'text'`, which copies the value as it is;
  * - `[table]`, which applies the inner table to each item of a list;
  * - an object with one entry for each public key. Keys without an entry are not published.
- * If the model does not provide what the public type promises, this type resolves to `never`, so that the table does
- * not compile. Here, that is the case if the model can be null but the JSON cannot.
- * Two idioms recur below: `[A] extends [B]` tests a union as a whole, and `T & {}` removes null and undefined.
+ *
+ * This type and those below resolve to `never` if the model does not provide what the JSON promises, so that the table
+ * does not compile. This one rejects a model that can be null if the JSON cannot.
+ *
+ * `[A] extends [B]` tests a union as a whole, and `T & {}` removes null and undefined.
  */
 export type JsonKeys<Model, Json> = [Extract<Model, null>] extends [Json] ? NonNullKeys<Model & {}, Json & {}> : never;
 
@@ -41,17 +45,17 @@ type ObjectKeys<Model, Json> = string extends keyof Json
 /**
  * The entry for the public key `K`. It is one of:
  * - a table, if the model has a key of the same name;
- * - `Renamed`, which names any other key of the model, if the model has no key `K`;
- * - `Computed`, which is allowed for any primitive value.
+ * - a `RenamedEntry`, which names any other key of the model, if the model has no key `K`;
+ * - a `ComputedEntry`, which is allowed for any primitive value.
  */
 type Entry<Model, K extends PropertyKey, Json> =
   | (K extends KeyOf<Model>
-      ? RequiredKeys<ValueAt<Model, K>, Json>
-      : { [Other in KeyOf<Model>]: Renamed<Other, RequiredKeys<ValueAt<Model, Other>, Json>> }[KeyOf<Model>])
-  | ([Json] extends [Primitive | null | undefined] ? Computed<Model, Json> : never);
+      ? KeysOfField<ValueAt<Model, K>, Json>
+      : { [Other in KeyOf<Model>]: RenamedEntry<Other, KeysOfField<ValueAt<Model, Other>, Json>> }[KeyOf<Model>])
+  | ([Json] extends [Primitive | null | undefined] ? ComputedEntry<Model, Json> : never);
 
-/** Ensures that a key which is required in the JSON is also required in the model. */
-type RequiredKeys<Model, Json> = [Extract<Model, undefined>] extends [Json] ? JsonKeys<Model, Json> : never;
+/** Like `JsonKeys`, but also rejects a value that can be missing in the model if the JSON requires it. */
+type KeysOfField<Model, Json> = [Extract<Model, undefined>] extends [Json] ? JsonKeys<Model, Json> : never;
 
 type Primitive = string | number | boolean;
 /** The name of the leaf type for the primitive type `T`. */
@@ -70,18 +74,16 @@ type KeyOf<T> = T extends unknown ? keyof T : never;
 /** The type of `T[K]`. A member of a union that lacks the key contributes `undefined`. */
 type ValueAt<T, K extends PropertyKey> = T extends unknown ? (K extends keyof T ? T[K] : undefined) : never;
 
-/** An entry whose value the model has under another key: `name` is that key, and `keys` is the value's table. */
-class Renamed<Name, Inner> {
+/** An entry whose value the model has under another key, `name`. */
+class RenamedEntry<Name, Inner> {
   constructor(
     readonly name: Name,
     readonly keys: Inner,
   ) {}
 }
 
-/**
- * An entry whose value is computed: `valueIn` derives the value from the model, and `keys` is the value's leaf type.
- */
-class Computed<Model, Json> {
+/** An entry whose value is computed from the model. */
+class ComputedEntry<Model, Json> {
   constructor(
     readonly keys: JsonLeafType,
     readonly valueIn: (model: Model) => Json,
@@ -90,42 +92,42 @@ class Computed<Model, Json> {
 
 /** Creates the entry for a public key that has another name in the model. */
 export const fromModelKey = <const Name extends string, const Inner>(name: Name, keys: Inner) =>
-  new Renamed(name, keys);
+  new RenamedEntry(name, keys);
 
 /**
- * Creates the entry for a plain value that the model does not have in this form, e.g. a word that has been renamed in
- * the model.
+ * Creates the entry for a primitive value that the model does not have in this form, e.g. a kind that is spelt
+ * differently there.
  */
 export const computedKey = <Model, const Json>(leaf: JsonLeafType, valueIn: (model: Model) => Json) =>
-  new Computed(leaf, valueIn);
+  new ComputedEntry(leaf, valueIn);
 
 /** {@link JsonKeys} without its type parameters, for code that walks any such table. */
 export type AnyJsonKeys = JsonLeafType | readonly [AnyJsonKeys] | { readonly [key: string]: AnyEntry };
-type AnyEntry = AnyJsonKeys | Renamed<string, AnyJsonKeys> | Computed<unknown, unknown>;
+type AnyEntry = AnyJsonKeys | RenamedEntry<string, AnyJsonKeys> | ComputedEntry<unknown, unknown>;
 
 /** Whether this table describes a list. */
 export const isListKeys = (keys: AnyJsonKeys): keys is readonly [AnyJsonKeys] => Array.isArray(keys);
 
 /** Returns the table for the value that an entry yields, whether that value is copied, renamed or computed. */
 export const getEntryKeys = (entry: AnyEntry): AnyJsonKeys =>
-  entry instanceof Renamed || entry instanceof Computed ? entry.keys : entry;
+  entry instanceof RenamedEntry || entry instanceof ComputedEntry ? entry.keys : entry;
 
 /** Converts a value of the model to its public JSON, copying only the keys in the table. */
 export function toPublicJson<Model, Json>(keys: JsonKeys<Model, Json>, value: Model): Json {
-  return copy(keys as AnyJsonKeys, value) as Json;
+  return copyPublicPart(keys as AnyJsonKeys, value) as Json;
 }
 
 /** Walks a table and a value together, and returns the published part of the value. */
-function copy(keys: AnyJsonKeys, value: unknown): unknown {
-  // A table that is a string is a leaf type.
-  if (value === null || value === undefined || typeof keys === 'string') return value;
-  if (isListKeys(keys)) return (value as readonly unknown[]).map((item) => copy(keys[0], item));
+function copyPublicPart(keys: AnyJsonKeys, value: unknown): unknown {
+  const isLeaf = typeof keys === 'string';
+  if (value === null || value === undefined || isLeaf) return value;
+  if (isListKeys(keys)) return (value as readonly unknown[]).map((item) => copyPublicPart(keys[0], item));
   const model = value as Readonly<Record<string, unknown>>;
   const json: Record<string, unknown> = {};
   for (const [key, entry] of Object.entries(keys)) {
-    const fieldValue =
-      entry instanceof Computed ? entry.valueIn(model) : model[entry instanceof Renamed ? entry.name : key];
-    if (fieldValue !== undefined) json[key] = copy(getEntryKeys(entry), fieldValue);
+    const modelKey = entry instanceof RenamedEntry ? entry.name : key;
+    const fieldValue = entry instanceof ComputedEntry ? entry.valueIn(model) : model[modelKey];
+    if (fieldValue !== undefined) json[key] = copyPublicPart(getEntryKeys(entry), fieldValue);
   }
   return json;
 }

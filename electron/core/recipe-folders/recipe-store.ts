@@ -34,9 +34,10 @@ export interface RecipeStoreOptions {
 /**
  * The catalogue of all recipes: the built-in ones, and the recipe folders. A recipe folder is shipped with Quorate,
  * added by the user, named by its path, or embedded in the labels of a lab.
- * A version is the content of a recipe folder at one time, and is identified by its hash; `Recipe.version` holds that
- * hash. A lab keeps the version that it was deployed with. A review shows the user what a version would do, and an
- * approval records the user's consent to run that version.
+ * - A *version* is the content of a recipe folder at one time. It is identified by its hash, which `Recipe.version`
+ *   holds. A lab keeps the version that it was deployed with.
+ * - A *review* shows the user what a version would do.
+ * - An *approval* records the user's consent to run a version.
  */
 export class RecipeStore implements Catalogue {
   readonly #builtIn: ReadonlyMap<string, Recipe>;
@@ -60,19 +61,17 @@ export class RecipeStore implements Catalogue {
     refuseUnapproved: (...args) => this.#approvals.refuseUnapproved(...args),
   };
 
-  /**
-   * The node images of recipe folders. `find` returns what an image is built from. `listCurrentNames` lists the images
-   * of the catalogue's recipes and of each recipe's last approved version, each with the image of the product's
-   * previous release.
-   */
+  /** The node images of recipe folders. */
   readonly images: ExternalImageSources = {
     find: (name) => findRecipeImageSource(name, (...args) => this.#approvals.getFilesToBuild(...args)),
+    // An image is current if its recipe is in the catalogue, or if it belongs to a recipe's last approved version.
+    // Each has a companion with the product's previous release, which is current too.
     listCurrentNames: () => {
       const { approvals } = this.#versions.approvalStore.records();
       // The last approval of each recipe overwrites the earlier ones in the map.
       const lastApprovedImages = new Map(approvals.map(({ name, build }) => [name, getRecipeImageName(name, build)]));
-      // Only recipe folders have a version.
-      const folderImages = this.values().flatMap(({ version, image }) => (version ? image : []));
+      const folderRecipes = this.values().filter(({ version }) => Boolean(version));
+      const folderImages = folderRecipes.flatMap(({ image }) => image);
       return [...folderImages, ...lastApprovedImages.values()].flatMap((name) => [name, getPreviousImageName(name)]);
     },
   };
@@ -123,15 +122,15 @@ export class RecipeStore implements Catalogue {
     const { origin, folder } = this.#versions.describe(labVersion);
     const keepsVersionText = `This lab keeps version ${shortHash(labVersion.hash)}.`;
     const versionForNewLabs = this.#versions.findByName(name);
-    // A version from a user's folder does not count as replaced if the version for new labs is merely a shipped recipe
-    // with the same name.
+    // A shipped recipe that merely has the same name does not replace a version from the user's own folder.
     const hasOtherVersion = versionForNewLabs !== undefined && versionForNewLabs !== labVersion;
-    const isShippedNamesake = hasOtherVersion && Boolean(folder) && this.#versions.isShipped(versionForNewLabs);
+    const isFromUserFolder = Boolean(folder);
+    const isShippedNamesake = hasOtherVersion && isFromUserFolder && this.#versions.isShipped(versionForNewLabs);
     const isReplaced = hasOtherVersion && !isShippedNamesake;
     if (isReplaced) return `New labs of ${name} get another version of the recipe. ${keepsVersionText}`;
-    // The origin `lab` means that the version is only known from the labels of a lab.
+    const isOnlyInLabLabels = origin === 'lab';
     if (folder === undefined)
-      return origin === 'lab' ? `Its recipe is not on this machine. ${keepsVersionText}` : undefined;
+      return isOnlyInLabLabels ? `Its recipe is not on this machine. ${keepsVersionText}` : undefined;
     const folderHash = this.#versions.hashFolder(folder);
     if (folderHash === null) return `The folder ${folder} is gone. ${keepsVersionText}`;
     return folderHash === labVersion.hash ? undefined : `The recipe in ${folder} has changed. ${keepsVersionText}`;
@@ -142,8 +141,8 @@ export class RecipeStore implements Catalogue {
    * @throws LabError 'input/*' if there is no such recipe, or it is built in
    */
   review(source: RecipeSource): RecipeReadResult {
-    const { version, problems, warnings } = this.#read(source);
-    return { review: version && buildRecipeReview(version, this.#versions, this.#approvals), problems, warnings };
+    const { version, problems, warnings } = this.#loadVersion(source);
+    return { review: version ? buildRecipeReview(version, this.#versions, this.#approvals) : null, problems, warnings };
   }
 
   /** Records the user's approval of a version, and returns its updated review. @throws LabError 'input/*' */
@@ -164,7 +163,7 @@ export class RecipeStore implements Catalogue {
     await this.#testResults.store(hash, result);
   }
 
-  #read(source: RecipeSource): CompileResult {
+  #loadVersion(source: RecipeSource): CompileResult {
     if ('path' in source) return this.#versions.loadFolder(source.path);
     if ('files' in source) return this.#versions.loadUpload(source.files);
     const version = 'hash' in source ? this.#requireByHash(source.hash) : this.#requireByName(source.name);

@@ -2,7 +2,7 @@ import { hasVotes, type ReplicaKind } from '../../../shared/model/database.ts';
 import { getQuorum } from '../../../shared/verdict/quorum.ts';
 import type { CurrentLabState, RemovalRequest } from './lab.ts';
 
-/** The states in which a replica does not keep its node from leaving. `none` means that the node has no replica. */
+/** The kinds of replica whose node can leave the cluster by itself. `none` means that the node has no replica. */
 const healthyKinds: readonly ReplicaKind[] = ['leader', 'voter', 'active', 'standby', 'spare', 'none'];
 
 /**
@@ -20,12 +20,12 @@ export function needsForcedRemoval({
   // A node that is outside the cluster, or disconnected, cannot tell the others that it leaves.
   if (view.nodes.some(({ name, outside, cut }) => name === node && (outside === true || cut))) return true;
   return view.databases.some((database) => {
-    const replica = database.replicas.find((one) => one.node === node);
+    const replica = database.replicas.find((candidate) => candidate.node === node);
     if (replica === undefined) return false;
     if (replica.impaired?.cause === 'damaged') return true;
-    const { members, voting } = getQuorum(database);
-    const hasLostVote =
-      hasVotes(database) && (members.includes(node) || replica.votes === true) && !voting.includes(node);
+    const { members: configuredVoters, voting: workingVoters } = getQuorum(database);
+    const shouldVote = hasVotes(database) && (configuredVoters.includes(node) || replica.votes === true);
+    const hasLostVote = shouldVote && !workingVoters.includes(node);
     const isUnresponsive = replica.kind !== 'none' && !replica.answers;
     return hasLostVote || !healthyKinds.includes(replica.kind) || isUnresponsive;
   });

@@ -2,12 +2,13 @@ import { setTimeout } from 'node:timers/promises';
 import { LabError } from '../../../shared/errors.ts';
 import type { DockerApi } from './api.ts';
 
-/**
- * The default durations in milliseconds. `all`: how long a pause waits for all execs to start. `unstarted`: after this
- * long, an exec that was created but not started is assumed to be abandoned by its client. `poll`: the polling
- * interval.
- */
-const defaultDurationsMs = { all: 30_000, unstarted: 500, poll: 10 };
+const defaultDurationsMs = {
+  /** How long a pause waits for all execs (Docker's name for commands in a container) to start. */
+  all: 30_000,
+  /** After this long, an exec that was created but not started counts as abandoned by its client. */
+  unstarted: 500,
+  poll: 10,
+};
 
 /**
  * The options for inspecting a container or an exec. If it is gone, the 404 is accepted and the response has no fields.
@@ -25,26 +26,26 @@ export class PauseCoordinator {
 
   constructor(
     private readonly api: Pick<DockerApi, 'withClient'>,
-    private readonly limits = defaultDurationsMs,
+    private readonly durationsMs = defaultDurationsMs,
   ) {}
 
-  /** Calls `start` once no pause of the node is in progress. */
-  async start<T>(id: string, start: () => Promise<T>): Promise<T> {
+  /** Calls `startCommand` once no pause of the node is in progress. */
+  async start<T>(id: string, startCommand: () => Promise<T>): Promise<T> {
     while (this.#pendingPausesByNode.has(id)) await Promise.allSettled([this.#pendingPausesByNode.get(id)]);
-    const pendingStart = { id, done: start() };
+    const pendingStart = { id, done: startCommand() };
     this.#pendingStarts.add(pendingStart);
     return pendingStart.done.finally(() => this.#pendingStarts.delete(pendingStart));
   }
 
   /**
-   * Calls `pause` once no command is being started in the node, by this or any other program.
+   * Calls `pauseNode` once no command is being started in the node, by this or any other program.
    * @throws LabError 'engine/refused' if that does not happen in time
    */
-  pause(id: string, pause: () => Promise<void>): Promise<void> {
+  pause(id: string, pauseNode: () => Promise<void>): Promise<void> {
     const paused =
       this.#pendingPausesByNode.get(id) ??
       this.#waitForPendingExecs(id)
-        .then(pause)
+        .then(pauseNode)
         .finally(() => this.#pendingPausesByNode.delete(id));
     this.#pendingPausesByNode.set(id, paused);
     return paused;
@@ -53,7 +54,7 @@ export class PauseCoordinator {
   /** Waits for the starts of this process, and then until the engine lists no exec that might still be starting. */
   async #waitForPendingExecs(id: string): Promise<void> {
     await Promise.allSettled([...this.#pendingStarts].filter((start) => start.id === id).map(({ done }) => done));
-    const deadlineAt = Date.now() + this.limits.all;
+    const deadlineAt = Date.now() + this.durationsMs.all;
     const startedExecIds = new Set<string>();
     // The list of execs is read last, to leave other programs as little time as possible to start one before the pause.
     for (;;) {
@@ -69,22 +70,22 @@ export class PauseCoordinator {
 
   /** Polls until one exec has started, exited or been abandoned. Throws at the deadline. */
   async #waitForExecStart(execId: string, deadlineAt: number): Promise<void> {
-    const abandonedAt = Date.now() + this.limits.unstarted;
+    const abandonedAt = Date.now() + this.durationsMs.unstarted;
     while (Date.now() < deadlineAt) {
       const {
         Running: isRunning,
-        ExitCode: code,
+        ExitCode: exitCode,
         Pid: pid,
       } = await this.api.withClient(inspectOptions, (docker) => docker.getExec(execId).inspect());
-      // An exec is still starting in two cases: it counts as running but has the process id 0, or it was just created
-      // and has neither started nor exited.
-      const isStarting = isRunning === true ? pid === 0 : code === null && Date.now() < abandonedAt;
+      const isRunningWithoutProcess = isRunning === true && pid === 0;
+      const isOnlyCreated = isRunning !== true && exitCode === null;
+      const isStarting = isRunningWithoutProcess || (isOnlyCreated && Date.now() < abandonedAt);
       if (!isStarting) return;
-      await setTimeout(this.limits.poll);
+      await setTimeout(this.durationsMs.poll);
     }
     throw new LabError(
       'engine/refused',
-      `The node was not paused, because commands were still being started in it after ${this.limits.all / 1000} s.`,
+      `The node was not paused, because commands were still being started in it after ${this.durationsMs.all / 1000} s.`,
       { fix: 'Stop the programs that run `docker exec` on this node, then try again.' },
     );
   }

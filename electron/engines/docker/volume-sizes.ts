@@ -18,7 +18,7 @@ interface DiskUsageResponse {
  * sizes are only informational.
  */
 export async function measureVolumeSizes(api: Pick<DockerApi, 'json'>): Promise<ReadonlyMap<string, number>> {
-  // dockerode's `df` cannot request volumes alone.
+  // The request is sent directly, because dockerode's `df` cannot ask for volumes alone.
   const query = { type: 'volume' };
   const request = () =>
     api.json<DiskUsageResponse>({

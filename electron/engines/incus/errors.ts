@@ -28,26 +28,26 @@ const fixesByPattern: readonly (readonly [RegExp, string])[] = [
 
 /**
  * Converts an error response of Incus into a LabError.
- * @param what what the request does, e.g. `start the node`
+ * @param purpose what the request does, e.g. `start the node`
  */
-export function toIncusError(status: number, message: string, what: string, project: string): LabError {
+export function toIncusError(status: number, message: string, purpose: string, project: string): LabError {
   const codesByStatus: Readonly<Record<number, ErrorCode>> = { 404: 'engine/not-found', 409: 'engine/conflict' };
   const code =
     codesByStatus[status] ?? codesByPattern.find(([pattern]) => pattern.test(message))?.[1] ?? 'engine/refused';
-  const fix = fixesByPattern.find(([pattern]) => pattern.test(message))?.[1].replace('PROJECT', project);
-  return new LabError(code, `Incus could not ${what}: ${message}`, {
+  const fixCommand = fixesByPattern.find(([pattern]) => pattern.test(message))?.[1].replace('PROJECT', project);
+  return new LabError(code, `Incus could not ${purpose}: ${message}`, {
     detail: message,
-    ...(fix === undefined ? {} : { fix: `An administrator of the cluster can change this: \`${fix}\`` }),
+    ...(fixCommand === undefined ? {} : { fix: `An administrator of the cluster can change this: \`${fixCommand}\`` }),
   });
 }
 
 /** Converts a connection failure into a LabError. */
-export function toIncusConnectionError(thrown: unknown, what: string): LabError {
+export function toIncusConnectionError(thrown: unknown, purpose: string): LabError {
   if (thrown instanceof LabError) return thrown;
   const error = thrown instanceof Error ? thrown : new Error(String(thrown));
   const reason = (error as NodeJS.ErrnoException).code ?? error.message;
   return new LabError('engine/unreachable', `The Incus cluster does not respond (${reason}).`, {
     cause: error,
-    detail: `${what}: ${error.message}`,
+    detail: `${purpose}: ${error.message}`,
   });
 }

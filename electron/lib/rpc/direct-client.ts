@@ -6,15 +6,15 @@ import type { RpcHandlers } from './handlers.ts';
  * Creates an RPC client for use within the backend. It calls the handlers directly, so that nothing is converted to
  * JSON and back.
  */
-export function createDirectClient(handlers: () => RpcHandlers): Pick<BackendClient, 'call' | 'subscribe'> {
+export function createDirectClient(getHandlers: () => RpcHandlers): Pick<BackendClient, 'call' | 'subscribe'> {
   return {
     call: async (name, input, signal) => {
-      const aborter = new AbortController();
-      if (signal?.aborted === true) aborter.abort();
-      const abort = () => aborter.abort();
+      const controller = new AbortController();
+      if (signal?.aborted === true) controller.abort();
+      const abort = () => controller.abort();
       signal?.addEventListener('abort', abort);
       try {
-        return await handlers().calls[name](input, aborter.signal);
+        return await getHandlers().calls[name](input, controller.signal);
       } finally {
         signal?.removeEventListener('abort', abort);
       }
@@ -27,7 +27,7 @@ export function createDirectClient(handlers: () => RpcHandlers): Pick<BackendCli
       };
       let unsubscribe = () => {};
       try {
-        unsubscribe = handlers().topics[name](input, (value) => isOpen && onValue(value), end);
+        unsubscribe = getHandlers().topics[name](input, (value) => (isOpen ? onValue(value) : undefined), end);
       } catch (thrown) {
         // Report the error asynchronously, as a client over a transport would receive it.
         queueMicrotask(() => end(toWireError(thrown)));

@@ -14,22 +14,22 @@ import { withMembersNamedByNode } from './members.ts';
 /**
  * Defaults of LXD: three voters, then two stand-bys (lxd/cluster/config, `cluster.max_voters`, `cluster.max_standby`).
  */
-const defaults = { voters: 3, standbys: 2 } as const;
+const defaultRoleCounts = { voters: 3, standbys: 2 } as const;
 
 /**
  * Returns the step that waits until an LXD cluster is healthy: exactly these nodes are members, all are Online, there
  * is a leader, and all database roles are assigned.
- * @param isNew whether the cluster has just been formed. Only a new cluster must have exactly the default numbers of
- *   voters and stand-bys, because users can change those numbers, and a cluster that shrinks to two members has a spare
+ * @param isNewCluster whether the cluster has just been formed. Only then must it have exactly the default numbers of
+ *   voters and stand-bys. Later, users can change those numbers, and a cluster that shrinks to two members has a spare
  *   instead of a stand-by
  */
-export function lxdHealthStep(dialect: LxdDialect, nodes: readonly string[], isNew: boolean): StepOf<'wait'> {
+export function lxdHealthStep(dialect: LxdDialect, nodes: readonly string[], isNewCluster: boolean): StepOf<'wait'> {
   return {
     kind: 'wait',
     id: 'health',
     title: 'Wait until every member is Online and has its role',
     timeout: 90_000,
-    unmet: (view) => describeUnmetHealth(withMembersNamedByNode(view), nodes, isNew),
+    unmet: (view) => describeUnmetHealth(withMembersNamedByNode(view), nodes, isNewCluster),
     script: nodes.map((node) => lxdClientCommand(dialect, node, 'cluster', 'list')),
   };
 }
@@ -40,24 +40,24 @@ export function lxdHealthStep(dialect: LxdDialect, nodes: readonly string[], isN
  */
 export function memberJoinedStep(dialect: LxdDialect, nodes: readonly string[], node: string): Step {
   return {
-    ...lxdHealthStep(dialect, nodes, false),
+    ...lxdHealthStep(dialect, nodes, /* isNewCluster */ false),
     title: `Wait until ${node} is Online`,
     unmet: (labView) => {
       const view = withMembersNamedByNode(labView);
       const isAnotherMemberDown = view.members.some(({ name, status }) => name !== node && status !== 'Online');
       return (
         checkMemberJoined(view, node, 'Online') ??
-        (isAnotherMemberDown ? null : describeUnmetHealth(view, nodes, false))
+        (isAnotherMemberDown ? null : describeUnmetHealth(view, nodes, /* isNewCluster */ false))
       );
     },
   };
 }
 
 /**
- * Returns the step that waits until LXD reports a member as Online, because otherwise it creates no tokens
- * (`There are no online cluster members`). Right after all daemons have started, no member may be Online: the first
- * round of heartbeats takes half the offline threshold minus 3 s, and is only recorded at its end
- * (lxd/cluster/heartbeat.go of LXD 5.0).
+ * Returns the step that waits until LXD reports a member as Online. Until then, LXD creates no join tokens
+ * (`There are no online cluster members`).
+ * It can take a while after all daemons have started: the first round of heartbeats lasts half the offline threshold
+ * minus 3 s, and is only recorded at its end (lxd/cluster/heartbeat.go of LXD 5.0).
  */
 export function memberOnlineStep(dialect: LxdDialect, node: string): Step {
   return {
@@ -80,9 +80,11 @@ export function missingOnlineStatus(view: LabView, node: string): string | null 
 }
 
 /** Returns the first unmet health condition, or null if the cluster is healthy. */
-function describeUnmetHealth(view: LabView, nodes: readonly string[], isNew: boolean): string | null {
+function describeUnmetHealth(view: LabView, nodes: readonly string[], isNewCluster: boolean): string | null {
   return (
-    checkMembership(view, nodes) ?? checkMemberStatuses(view, 'Online') ?? describeUnmetRoles(view, nodes.length, isNew)
+    checkMembership(view, nodes) ??
+    checkMemberStatuses(view, 'Online') ??
+    describeUnmetRoles(view, nodes.length, isNewCluster)
   );
 }
 
@@ -90,7 +92,7 @@ function describeUnmetHealth(view: LabView, nodes: readonly string[], isNew: boo
  * Describes what the database still lacks: a single leader, a response from every replica, quorum, or the expected
  * roles. Null if nothing.
  */
-function describeUnmetRoles(view: LabView, memberCount: number, isNew: boolean): string | null {
+function describeUnmetRoles(view: LabView, memberCount: number, isNewCluster: boolean): string | null {
   const database = view.databases.find(({ id }) => id === 'dqlite');
   if (database === undefined) return 'no response from the database yet';
   const leaderProblem = checkSingleLeader(database);
@@ -99,17 +101,19 @@ function describeUnmetRoles(view: LabView, memberCount: number, isNew: boolean):
   if (unresponsive.length > 0) return `${database.short} does not respond on ${unresponsive.join(', ')}`;
   const { state } = getQuorum(database);
   if (state !== 'quorum') return `${database.short}: ${state}`;
-  // Count the roles in LXD's member list, which is updated immediately. Each member's own list follows within a second.
+  // Count the roles in LXD's member list, which is updated immediately. The replicas learn their roles up to a second
+  // later.
   const countWithRole = (...roles: readonly string[]) => view.members.filter(({ role }) => roles.includes(role)).length;
   const actual = { voters: countWithRole('leader', 'voter'), standbys: countWithRole('stand-by') };
   // LXD keeps a single voter until there are three members, so the second of two members is a stand-by.
-  const membersBeyondVoters = Math.max(memberCount - defaults.voters, 0);
+  const membersBeyondVoters = Math.max(memberCount - defaultRoleCounts.voters, 0);
   const expected = {
-    voters: memberCount >= defaults.voters ? defaults.voters : 1,
-    standbys: memberCount === 2 ? 1 : Math.min(membersBeyondVoters, defaults.standbys),
+    voters: memberCount >= defaultRoleCounts.voters ? defaultRoleCounts.voters : 1,
+    standbys: memberCount === 2 ? 1 : Math.min(membersBeyondVoters, defaultRoleCounts.standbys),
   };
-  const hasWrongVoterCount = isNew ? actual.voters !== expected.voters : actual.voters < expected.voters;
+  const hasWrongVoterCount = isNewCluster ? actual.voters !== expected.voters : actual.voters < expected.voters;
   if (hasWrongVoterCount) return `${actual.voters} of ${expected.voters} voters`;
-  if (isNew && actual.standbys !== expected.standbys) return `${actual.standbys} of ${expected.standbys} stand-bys`;
+  if (isNewCluster && actual.standbys !== expected.standbys)
+    return `${actual.standbys} of ${expected.standbys} stand-bys`;
   return null;
 }

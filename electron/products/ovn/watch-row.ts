@@ -14,19 +14,22 @@ const selectResultSchema = v.pipe(v.string(), v.parseJson(), v.tuple([v.object({
 export async function watchRow(
   operator: Operator,
   node: string,
-  { id }: { readonly id: string },
+  { id: databaseId }: { readonly id: string },
   { table, uuid }: { readonly table: string; readonly uuid: string },
-): Promise<(timeout: number) => Promise<unknown>> {
-  const row = { table, where: [['_uuid', '==', ['uuid', uuid]]], columns: ['_version'] };
+): Promise<(timeoutMs: number) => Promise<unknown>> {
+  const versionQuery = { table, where: [['_uuid', '==', ['uuid', uuid]]], columns: ['_version'] };
   const transact = (operation: object) => {
-    const request = JSON.stringify([id === 'nb' ? 'OVN_Northbound' : 'OVN_Southbound', { ...operation, ...row }]);
+    const request = JSON.stringify([
+      databaseId === 'nb' ? 'OVN_Northbound' : 'OVN_Southbound',
+      { ...operation, ...versionQuery },
+    ]);
     return operator.run(
-      on(node, 'ovsdb-client', '--timeout=20', 'transact', `unix:/var/run/ovn/ovn${id}_db.sock`, request),
+      on(node, 'ovsdb-client', '--timeout=20', 'transact', `unix:/var/run/ovn/ovn${databaseId}_db.sock`, request),
     );
   };
-  const printed = await transact({ op: 'select' });
-  const parsed = v.safeParse(selectResultSchema, printed);
+  const output = await transact({ op: 'select' });
+  const parsed = v.safeParse(selectResultSchema, output);
   if (!parsed.success)
-    throw new LabError('source/unreadable', `A row of ${table} on ${node} cannot be read.`, { detail: printed });
-  return (timeout) => transact({ op: 'wait', until: '!=', rows: parsed.output[0].rows, timeout });
+    throw new LabError('source/unreadable', `A row of ${table} on ${node} cannot be read.`, { detail: output });
+  return (timeoutMs) => transact({ op: 'wait', until: '!=', rows: parsed.output[0].rows, timeout: timeoutMs });
 }

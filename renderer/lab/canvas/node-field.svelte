@@ -5,12 +5,12 @@
 
   /**
    * A field in the middle row of a node's card on the canvas. It shows a role, a route, a member status or a
-   * replication position (`history`).
+   * replication position.
    */
   interface Props extends HTMLAttributes<HTMLElement> {
     /** `button` if it can be clicked. */
     as?: 'button' | 'div';
-    /** What the field shows, also used as its CSS class. */
+    /** The kind of field, which is also its CSS class. `history` is the replication position. */
     of: 'role' | 'route' | 'member' | 'history';
     tone: FieldTone;
     /** The small first line. */
@@ -21,25 +21,42 @@
     linked?: boolean;
     /** Whether the field's node is selected. */
     chosen?: boolean;
-    /** Left of both lines, or above the name if there is no second line. */
+    /** The icon is left of both lines, or above the first if there is no second. */
     icon?: Snippet;
   }
-  let { as = 'div', of, tone, name, word, linked = false, chosen = false, icon, ...rest }: Props = $props();
+  let {
+    as = 'div',
+    of: kind,
+    tone,
+    name,
+    word: detail,
+    linked: isDatabaseSelected = false,
+    chosen: isNodeSelected = false,
+    icon,
+    ...rest
+  }: Props = $props();
 </script>
 
 <svelte:element
   this={as}
   class={[
     'cell',
-    of,
+    kind,
     tone,
-    { worded: word !== undefined, bare: icon === undefined, linked, chosen, nodrag: as === 'button' },
+    {
+      'two-lines': detail !== undefined,
+      'no-icon': icon === undefined,
+      linked: isDatabaseSelected,
+      chosen: isNodeSelected,
+    },
+    // xyflow does not start a drag on an element with this class.
+    { nodrag: as === 'button' },
   ]}
   {...rest}
 >
   {@render icon?.()}
   <span class="cut">{name}</span>
-  {#if word !== undefined}<em class="cut">{word}</em>{/if}
+  {#if detail !== undefined}<em class="cut">{detail}</em>{/if}
 </svelte:element>
 
 <style>
@@ -60,7 +77,7 @@
   .cell:first-child {
     border-left: 0;
   }
-  .worded {
+  .two-lines {
     display: grid;
     grid-template-columns: auto minmax(0, 1fr);
     grid-template-rows: 1fr 14px 16px 1fr;
@@ -69,19 +86,19 @@
     justify-content: stretch;
     padding: 0 2px 0 12px;
   }
-  .bare {
+  .no-icon {
     column-gap: 0;
   }
   /* Reduce the spacing, so that the text of three databases fits into a narrow card. */
   @container roles (max-width: 310px) {
-    .worded {
+    .two-lines {
       padding-left: 5px;
     }
-    .worded:not(.bare) {
+    .two-lines:not(.no-icon) {
       column-gap: 4px;
     }
   }
-  .worded :global(svg) {
+  .two-lines :global(svg) {
     grid-row: 2 / span 2;
   }
   span {

@@ -35,7 +35,7 @@
   const canvas = getCanvas();
   // The canvas on the run page has no incident context.
   const incident = hasIncident() ? getIncident() : null;
-  /** The number that the incident card gives this node's fault, or null. */
+  /** The number of this node's fault in the incident's list of faults, or null. */
   const faultNumber = $derived(incident?.findFaultNumber(id) ?? null);
 
   const card = $derived(data.card);
@@ -46,32 +46,31 @@
    * footer.
    */
   const positionField = $derived(card.memberStatus === null ? card.replicationPosition : null);
+  const footerPosition = $derived(positionField === null ? card.replicationPosition : null);
   const footer = $derived(
-    card.replicationPosition === null || positionField !== null
-      ? card.footer
-      : `${card.replicationPosition.counterName} ${card.replicationPosition.term} · ${card.footer}`,
+    footerPosition === null ? card.footer : `${footerPosition.counterName} ${footerPosition.term} · ${card.footer}`,
   );
   /**
    * The fault tag: the letter of the node's side of a partition, and the number of its faulty links if not all are
    * drawn.
    */
-  const fullTag = $derived(buildFaultTag(canvas.faults, canvas.layout, id, canvas.partitionPicture));
+  const tagWithSide = $derived(buildFaultTag(canvas.faults, canvas.layout, id, canvas.partitionPicture));
   /**
    * The fault tag to draw. When the layout depicts a partition, each side's frame already shows its letter, so the tag
    * omits the letter.
    */
-  const tag = $derived(canvas.partitionPicture === null ? fullTag : { ...fullTag, side: null });
+  const tag = $derived(canvas.partitionPicture === null ? tagWithSide : { ...tagWithSide, side: null });
   const label = $derived(
     [
       card.label,
-      ...(fullTag.side === null ? [] : [labWords.links.side(fullTag.side)]),
+      ...(tagWithSide.side === null ? [] : [labWords.links.side(tagWithSide.side)]),
       ...(tag.faultyLinkCount === 0 ? [] : [labWords.links.badOf(tag.faultyLinkCount)]),
     ].join('; '),
   );
   const isFullCard = $derived(form === 'card');
   const showsRoleNames = $derived(isFullCard || card.roles.length === 1);
   const selected = $derived(lab.nodes.includes(id));
-  const focusable = $derived(canvas.focused === id);
+  const isTabStop = $derived(canvas.focused === id);
 </script>
 
 <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
@@ -82,7 +81,7 @@
   aria-label={label}
   aria-current={selected ? 'true' : undefined}
   title={form === 'tile' || form === 'cell' ? label : undefined}
-  tabindex={focusable ? 0 : -1}
+  tabindex={isTabStop ? 0 : -1}
 >
   {#if form === 'cell'}
     {#if card.state === 'dead'}<Mark kind="danger" size={14} />
@@ -107,8 +106,7 @@
     {#if card.entitySummary !== null && lab.layers.logical}<NodeEntityCount entities={card.entitySummary} />{/if}
   {:else}
     <NodeHead {card} {tag} {faultNumber} isFullSize={isFullCard} />
-    <!-- The classes share out the row's width: `beside` if it has a member status, `counted` if it has a position. -->
-    <div class="roles" class:beside={card.memberStatus !== null} class:counted={positionField !== null}>
+    <div class="roles" class:with-status={card.memberStatus !== null} class:with-position={positionField !== null}>
       {#each card.roles as role (role.id)}<NodeRole node={id} {role} showsRoleName={showsRoleNames} />{/each}
       {#if lab.view?.concealed}<span class="concealed dim t12">{pageWords.challenge.roleHidden}</span>{/if}
       {#each card.routes as route (route.short)}<NodeRoute {route} />{/each}
@@ -160,10 +158,10 @@
     min-height: 0;
   }
   /* Roles need more room than the status. */
-  .beside {
+  .with-status {
     grid-template-columns: minmax(0, 1.3fr) minmax(0, 1fr);
   }
-  .small .counted {
+  .small .with-position {
     grid-template-columns: minmax(0, 1fr) 56px;
   }
   footer {

@@ -1,7 +1,9 @@
 <script lang="ts">
   import { labWords } from '../words.ts';
 
-  /** The numbered badge that links a fault in the incident card to its node or cut on the canvas. */
+  /**
+   * The numbered badge that appears both beside a fault in the incident's list, and on its node or cut on the canvas.
+   */
   interface Props {
     /** The fault's number, counted from 1. */
     number: number;

@@ -8,32 +8,33 @@
 
   /**
    * The side panel's list of entities: the product's objects, such as instances or storage pools. For the whole lab it
-   * is grouped by kind. An entity's `on` lists its placements, each with a node and the entity's state on that node.
+   * is grouped by kind.
    */
   interface Props {
-    entities: EntitiesView;
+    inventory: EntitiesView;
     /**
-     * Lists only the objects on this node, with their state there. By default, all objects are listed with their nodes.
+     * Lists only the entities on this node, with their state there. By default, all entities are listed with their
+     * nodes.
      */
     node?: string;
-    /** Lists only the objects of this kind. This is used for the backends of a load balancer. */
+    /** Lists only the entities of this kind. This is used for the backends of a load balancer. */
     kind?: string;
   }
-  let { entities, node, kind }: Props = $props();
+  let { inventory, node, kind }: Props = $props();
 
   const lab = getLab();
   const words = labWords.entities;
   const shownEntities = $derived(
-    entities.entities
-      .filter(({ on }) => node === undefined || on.some((placement) => placement.node === node))
+    inventory.entities
+      .filter(({ on: placements }) => node === undefined || placements.some((placement) => placement.node === node))
       .filter((entity) => kind === undefined || entity.kind === kind),
   );
   const kinds = $derived([...new Set(shownEntities.map(({ kind }) => kind))]);
-  /** A long list for one node omits the objects' facts, which the lab's panel shows too. */
+  /** A long list for one node omits the details (`facts`) of its entities, which the lab's panel shows too. */
   const isCompact = $derived(node !== undefined && shownEntities.length > 4);
-  const isStale = $derived(!entities.answers && entities.observedAt !== null);
+  const isStale = $derived(!inventory.answers && inventory.observedAt !== null);
   const keyByEntity = $derived(
-    new Map([...indexEntitiesByKey(entities.entities)].map(([key, entity]) => [entity, key])),
+    new Map([...indexEntitiesByKey(inventory.entities)].map(([key, entity]) => [entity, key])),
   );
   const title = $derived.by(() => {
     if (kind !== undefined) return words.traffic;
@@ -41,17 +42,18 @@
   });
   const getKey = (entity: EntityView): string => keyByEntity.get(entity) ?? '';
   /** Returns an entity's state on `node` if it has one there, or else its overall state. */
-  const getState = ({ on, state }: EntityView): string | null =>
-    on.find((placement) => placement.node === node)?.state ?? state;
+  const getState = ({ on: placements, state }: EntityView): string | null =>
+    placements.find((placement) => placement.node === node)?.state ?? state;
   /** Whether the entity's state on some node differs from its overall state. */
-  const hasDifferingStates = ({ on, state }: EntityView): boolean =>
-    on.some((placement) => placement.state !== null && placement.state !== state);
+  const hasDifferingStates = ({ on: placements, state }: EntityView): boolean =>
+    placements.some((placement) => placement.state !== null && placement.state !== state);
 </script>
 
 {#snippet row(entity: EntityView)}
   {@const state = getState(entity)}
   {@const showsNodes = node === undefined && entity.on.length > 0}
   {@const showsFacts = entity.facts.length > 0 && !isCompact}
+  {@const isSameOnAllNodes = entity.on.length === lab.view?.nodes.length && !hasDifferingStates(entity)}
   <li class:pending={entity.pending}>
     <span class="line">
       <span class="name">
@@ -63,7 +65,7 @@
     </span>
     {#if showsNodes || showsFacts}
       <span class="more">
-        {#if node === undefined && entity.on.length === lab.view?.nodes.length && !hasDifferingStates(entity)}
+        {#if node === undefined && isSameOnAllNodes}
           <span>{words.onAll(entity.on.length)}</span>
         {:else if node === undefined}
           {#each entity.on as placement (placement.node)}
@@ -83,10 +85,14 @@
 {#if shownEntities.length > 0 || node === undefined}
   <Section {title} {isStale}>
     {#snippet note()}
-      {#if isStale && entities.observedAt !== null}{labWords.past.lastKnown(entities.observedAt, null)}
-      {:else}{entities.source}<Age observedAt={entities.observedAt} hasLeadingSeparator overdueAfterMs={60_000} />{/if}
+      {#if isStale && inventory.observedAt !== null}{labWords.past.lastKnown(inventory.observedAt, null)}
+      {:else}{inventory.source}<Age
+          observedAt={inventory.observedAt}
+          hasLeadingSeparator
+          overdueAfterMs={60_000}
+        />{/if}
     {/snippet}
-    {#if entities.observedAt === null}<p class="sub">{words.noResponseYet(entities.source)}</p>
+    {#if inventory.observedAt === null}<p class="sub">{words.noResponseYet(inventory.source)}</p>
     {:else if shownEntities.length === 0}<p class="sub">{words.none}</p>{/if}
     {#if kind !== undefined || node !== undefined}
       <ul>
@@ -94,11 +100,11 @@
       </ul>
     {:else}
       {#each kinds as groupKind (groupKind)}
-        {@const ofKind = shownEntities.filter((entity) => entity.kind === groupKind)}
-        <details open={entities.replicated === true || ofKind.some(({ pending }) => pending)}>
-          <summary>{groupKind}<span class="count">{ofKind.length}</span></summary>
+        {@const groupEntities = shownEntities.filter((entity) => entity.kind === groupKind)}
+        <details open={inventory.replicated === true || groupEntities.some(({ pending }) => pending)}>
+          <summary>{groupKind}<span class="count">{groupEntities.length}</span></summary>
           <ul>
-            {#each ofKind as entity (getKey(entity))}{@render row(entity)}{/each}
+            {#each groupEntities as entity (getKey(entity))}{@render row(entity)}{/each}
           </ul>
         </details>
       {/each}

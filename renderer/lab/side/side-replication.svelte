@@ -13,7 +13,7 @@
 
   /**
    * The side panel for a selected replication link: the state and lag of each database's stream, the form that injects
-   * a fault, and commands to try at both ends.
+   * a fault, and commands to try at both ends. The lag is broken down by stage, such as writing and replaying.
    */
   interface Props {
     link: ReplicationLink;
@@ -34,7 +34,8 @@
     ends.flatMap(([node, end]) => {
       const commands = link.streams.flatMap(({ database }) => database.linkCommands?.[end] ?? []);
       const isRunning = lab.view?.nodes.some(({ name, state }) => name === node && state === 'running') === true;
-      return node === null || isPast || !isRunning || commands.length === 0 ? [] : [{ node, commands }];
+      const canTryCommands = node !== null && !isPast && isRunning && commands.length > 0;
+      return canTryCommands ? [{ node, commands }] : [];
     }),
   );
 </script>
@@ -55,8 +56,8 @@
           </tr>
         </thead>
         <tbody>
-          {#each stages as { name, position, bytes } (name)}
-            <tr><td>{name}</td><td><code>{position}</code></td><td>{formatLogSize(bytes)}</td></tr>
+          {#each stages as { name, position, bytes: bytesBehind } (name)}
+            <tr><td>{name}</td><td><code>{position}</code></td><td>{formatLogSize(bytesBehind)}</td></tr>
           {/each}
         </tbody>
       </table>

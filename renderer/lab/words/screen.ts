@@ -15,8 +15,8 @@ export const screenWords = {
       `This lab was not open from ${formatTimeOfDay(from)} to ${formatTimeOfDay(until)}, so its databases were not observed.`,
     failed: 'The backend did not respond, so the recording is not available.',
     notThere: (node: string, at: number) => `${node} did not exist at ${formatTimeOfDay(at)}.`,
-    lastKnown: (at: number, how: string | null) =>
-      `as of ${formatTimeOfDay(at)}${how === null ? '' : `, before it was ${how}`}`,
+    lastKnown: (at: number, nodeFate: string | null) =>
+      `as of ${formatTimeOfDay(at)}${nodeFate === null ? '' : `, before it was ${nodeFate}`}`,
     noLonger: 'Last known values',
   },
 
@@ -25,15 +25,15 @@ export const screenWords = {
     nameAt: (at: number) => `Quorum at ${formatTimeOfDay(at)}`,
     firstAnswer: 'Connecting…',
     asking: 'Waiting for the first response',
-    answering: (answering: number, all: number) =>
-      `${String(answering)} of ${formatCountWithNoun(all, 'node')} ${answering === 1 ? 'responds' : 'respond'}`,
-    inDatabases: (number: number) => `, in ${String(number)} databases`,
+    answering: (respondingCount: number, nodeCount: number) =>
+      `${String(respondingCount)} of ${formatCountWithNoun(nodeCount, 'node')} ${respondingCount === 1 ? 'responds' : 'respond'}`,
+    inDatabases: (count: number) => `, in ${String(count)} databases`,
     askingFor: 'checking',
     noResponse: 'no response yet',
     leaderless: 'needs no leader',
     nobodyHolds: 'no node has a copy',
-    more: (number: number, bad: number) =>
-      `${String(number)} more${bad === 0 ? ', all healthy' : `, ${String(bad)} with problems`}`,
+    more: (count: number, problemCount: number) =>
+      `${String(count)} more${problemCount === 0 ? ', all healthy' : `, ${String(problemCount)} with problems`}`,
   },
 
   recorder: {
@@ -45,7 +45,7 @@ export const screenWords = {
     notStarted: 'The recorder has not started.',
     startedAt: (at: number) => `Recording since ${formatTimeOfDay(at)}. No role has changed.`,
     nothingBefore: 'Nothing was recorded before.',
-    more: (number: number) => `${String(number)} more`,
+    more: (count: number) => `${String(count)} more`,
     bar: (title: string, label: string, from: number, to: number | null) =>
       `${title}: ${label}, from ${formatTimeOfDay(from)}${to === null ? '' : ` to ${formatTimeOfDay(to)}`}`,
     nobody: { 'no-leader': 'no leader', 'none-active': 'none active', 'no-quorum': 'no quorum' } as Readonly<
@@ -53,7 +53,7 @@ export const screenWords = {
     >,
     quorum: 'has a quorum',
     split: (nodes: string) => `split: ${nodes}`,
-    inTerm: (words: string, term: string) => `${words} · term ${term}`,
+    inTerm: (label: string, term: string) => `${label} · term ${term}`,
     node: {
       start: 'started',
       die: 'ended',
@@ -94,13 +94,13 @@ export const screenWords = {
     isOn: (what: string, nodes: string) => `${what} is on ${nodes === '' ? 'no node' : nodes}`,
     isActive: (database: string, node: string) => `${database}: ${node} is active`,
     splits: (database: string, nodes: string) => `${database} is split: ${nodes} are active`,
-    leaderless: (database: string, nobody: string, term: string) => `${database}: ${nobody}${term}`,
+    leaderless: (database: string, state: string, term: string) => `${database}: ${state}${term}`,
     observing: { start: 'Recording starts', stop: 'Recording stops: the lab is not open' } as Readonly<
       Record<string, string>
     >,
     sentenceTerm: (term: string) => ` in term ${term}`,
-    change: (database: string, node: string, action: string, was: string, is: string) =>
-      `${database}${node === '' ? '' : ` on ${node}`}: ${action} ${was === '' ? '' : `${was} → `}${is}`.trim(),
+    change: (database: string, node: string, action: string, oldValue: string, newValue: string) =>
+      `${database}${node === '' ? '' : ` on ${node}`}: ${action} ${oldValue === '' ? '' : `${oldValue} → `}${newValue}`.trim(),
   },
 
   palette: {

@@ -1,7 +1,4 @@
-/**
- * The user interface texts for loading a user's data file into a lab. In a dialog, `ask` is the question, `lead` the
- * explanation, and `go` the confirm button.
- */
+/** The user interface texts for loading a user's data file into a lab. */
 export const dataWords = {
   data: {
     drop: 'Drop a database file or a backup to load it into this lab. Drop files on a node to copy them there.',

@@ -4,14 +4,14 @@ import type { LogicalFlows, LogicalNetwork } from '../../network/network.ts';
 import { traceInput, type PacketTrace } from '../../network/trace.ts';
 import { labNameInput } from '../names.ts';
 
-const index = v.pipe(v.number(), v.integer(), v.minValue(0));
-const rowCount = v.pipe(index, v.maxValue(2000));
+const nonNegativeInteger = v.pipe(v.number(), v.integer(), v.minValue(0));
+const rowCount = v.pipe(nonNegativeInteger, v.maxValue(2000));
 
 /** The calls for logical networks and packet captures. */
 export const networkCalls = {
   /** The logical network of a lab with OVN, after its databases have responded. */
   'network.inspect': labNameInput,
-  /** The network as it was at a moment of the backend's clock. Null if it was not recorded. */
+  /** The logical network as it was at the time `at` of the backend's clock. Null if it was not recorded. */
   'network.past': v.strictObject({ lab: v.string(), at: v.pipe(v.number(), v.finite()) }),
   /** The logical flows of the switch or router with this id. */
   'network.flows': v.strictObject({ lab: v.string(), id: v.string() }),
@@ -24,18 +24,22 @@ export const networkCalls = {
   /** Stops a capture, and keeps its packets. */
   'capture.stop': labNameInput,
   'capture.discard': labNameInput,
-  /** Returns a page of packets. `id` is that of a `CaptureView`. */
-  'capture.packets': v.strictObject({ id: v.string(), from: index, count: rowCount }),
-  /** Returns rows of a sequence diagram; without `from`, the last ones. */
+  /** Returns `count` packets of the capture `id`, starting at the index `from`. */
+  'capture.packets': v.strictObject({ id: v.string(), from: nonNegativeInteger, count: rowCount }),
+  /**
+   * Returns `count` rows of a capture's sequence diagram, starting at the index `from`. Without `from`, it returns the
+   * last rows.
+   */
   'capture.sequence': v.strictObject({
     id: v.string(),
     service: v.string(),
+    /** Whether consecutive routine messages, such as heartbeats, collapse into one row. */
     folds: v.boolean(),
-    from: v.optional(index),
+    from: v.optional(nonNegativeInteger),
     count: rowCount,
   }),
-  /** Returns a chunk of the pcap file. Begin with `from` 0, then pass each chunk's `next`. */
-  'capture.file': v.strictObject({ id: v.string(), from: index }),
+  /** Returns a chunk of the capture's pcap file. Begin with `from` 0, then pass the `next` of the previous chunk. */
+  'capture.file': v.strictObject({ id: v.string(), from: nonNegativeInteger }),
 } as const;
 
 /** The results of {@link networkCalls}. */

@@ -1,30 +1,32 @@
 /** The number of unchanged lines shown before and after a change. */
 const contextLines = 2;
 /**
- * The maximum number of line pairs to compare. Beyond it, all lines between the first and the last change count as
+ * The maximum number of line pairs to compare. With more, all lines between the first and the last change count as
  * changed.
  */
 const maxLinePairs = 4_000_000;
 
 /**
  * Computes a line diff of two texts, for the review of a changed recipe. Each line is prefixed with `-`, `+` or a
- * space. Each run of shown lines begins with a header such as `@ line 12`, which counts the lines of the new text.
+ * space. Each hunk begins with a header such as `@ line 12`, which counts the lines of the new text.
  */
 export function diffLines(before: string, after: string): readonly string[] {
-  const marked = markLines(before.split('\n'), after.split('\n'));
+  const markedLines = markLines(before.split('\n'), after.split('\n'));
   const isShown = (index: number) =>
-    marked.slice(Math.max(0, index - contextLines), index + contextLines + 1).some((line) => !line.startsWith(' '));
-  const shown: string[] = [];
+    markedLines
+      .slice(Math.max(0, index - contextLines), index + contextLines + 1)
+      .some((line) => !line.startsWith(' '));
+  const shownLines: string[] = [];
   let lineNumber = 1;
-  for (const [index, line] of marked.entries()) {
+  for (const [index, line] of markedLines.entries()) {
     if (isShown(index)) {
-      const continuesRun = index > 0 && isShown(index - 1);
-      if (!continuesRun) shown.push(`@ line ${lineNumber}`);
-      shown.push(line);
+      const continuesHunk = index > 0 && isShown(index - 1);
+      if (!continuesHunk) shownLines.push(`@ line ${lineNumber}`);
+      shownLines.push(line);
     }
     if (!line.startsWith('-')) lineNumber++;
   }
-  return shown;
+  return shownLines;
 }
 
 /**
@@ -32,25 +34,33 @@ export function diffLines(before: string, after: string): readonly string[] {
  * common subsequence.
  */
 function markLines(oldLines: readonly string[], newLines: readonly string[]): readonly string[] {
-  const shorter = Math.min(oldLines.length, newLines.length);
+  const shorterLength = Math.min(oldLines.length, newLines.length);
   // Count the identical lines at the start and at the end. Only the lines between them need to be aligned.
-  let [head, tail] = [0, 0];
-  while (head < shorter && oldLines[head] === newLines[head]) head++;
-  while (head + tail < shorter && oldLines.at(-1 - tail) === newLines.at(-1 - tail)) tail++;
+  let [prefixLength, suffixLength] = [0, 0];
+  while (prefixLength < shorterLength && oldLines[prefixLength] === newLines[prefixLength]) prefixLength++;
+  while (
+    prefixLength + suffixLength < shorterLength &&
+    oldLines.at(-1 - suffixLength) === newLines.at(-1 - suffixLength)
+  )
+    suffixLength++;
   const [oldMiddle, newMiddle] = [
-    oldLines.slice(head, oldLines.length - tail),
-    newLines.slice(head, newLines.length - tail),
+    oldLines.slice(prefixLength, oldLines.length - suffixLength),
+    newLines.slice(prefixLength, newLines.length - suffixLength),
   ];
-  const mark = (sign: string, lines: readonly string[]) => lines.map((line) => sign + line);
+  const prefixEach = (sign: string, lines: readonly string[]) => lines.map((line) => sign + line);
   const middle =
     oldMiddle.length * newMiddle.length > maxLinePairs
-      ? [...mark('-', oldMiddle), ...mark('+', newMiddle)]
-      : align(oldMiddle, newMiddle);
-  return [...mark(' ', oldLines.slice(0, head)), ...middle, ...mark(' ', oldLines.slice(oldLines.length - tail))];
+      ? [...prefixEach('-', oldMiddle), ...prefixEach('+', newMiddle)]
+      : markByCommonSubsequence(oldMiddle, newMiddle);
+  return [
+    ...prefixEach(' ', oldLines.slice(0, prefixLength)),
+    ...middle,
+    ...prefixEach(' ', oldLines.slice(oldLines.length - suffixLength)),
+  ];
 }
 
-/** Marks the lines of the old and the new text, with the usual table for the longest common subsequence. */
-function align(oldLines: readonly string[], newLines: readonly string[]): readonly string[] {
+/** Does the same as `markLines`, by dynamic programming over all pairs of lines. */
+function markByCommonSubsequence(oldLines: readonly string[], newLines: readonly string[]): readonly string[] {
   const table = new Uint16Array((oldLines.length + 1) * (newLines.length + 1));
   /** The length of the longest common subsequence of `oldLines` from line `i` and `newLines` from line `j`. */
   const commonLength = (i: number, j: number) => table[i * (newLines.length + 1) + j] ?? 0;
@@ -60,15 +70,17 @@ function align(oldLines: readonly string[], newLines: readonly string[]): readon
         oldLines[i] === newLines[j]
           ? commonLength(i + 1, j + 1) + 1
           : Math.max(commonLength(i + 1, j), commonLength(i, j + 1));
-  // Walk through both texts. Keep a common line; otherwise remove or add a line, whichever leaves the longer common
-  // subsequence.
+  // Walk through both texts. A common line is unchanged. Otherwise remove or add a line, whichever leaves the longer
+  // common subsequence.
   const lines: string[] = [];
   for (let [i, j] = [0, 0]; i < oldLines.length || j < newLines.length;) {
-    if (i < oldLines.length && oldLines[i] === newLines[j]) {
+    const hasOldLine = i < oldLines.length;
+    const hasNewLine = j < newLines.length;
+    if (hasOldLine && oldLines[i] === newLines[j]) {
       lines.push(` ${oldLines[i]}`);
       i++;
       j++;
-    } else if (j === newLines.length || (i < oldLines.length && commonLength(i + 1, j) >= commonLength(i, j + 1))) {
+    } else if (!hasNewLine || (hasOldLine && commonLength(i + 1, j) >= commonLength(i, j + 1))) {
       lines.push(`-${oldLines[i]}`);
       i++;
     } else {

@@ -23,19 +23,19 @@ import { getLabRecipe } from '../../recipes/catalogue.ts';
  *
  * 1. Nothing, until the user asks for it. The labels in the engine record what exists, so the next backend shows the
  *    lab as incomplete. `quorate finish` and the Finish button start a run.
- * 2. The run waits until the commands that the killed backend started have exited (`running-commands.ts`).
- * 3. After an interrupted trial the run restores the lab (`trials/trial-cleanup.ts`), and after an interrupted restore
- *    it repeats the restore (`snapshot-rollback.ts`). In both cases it ends there.
- * 4. It starts stopped nodes, unless that would cause a split brain or empty a database (`second-active.ts`,
- *    `guard-nodes.ts`), and recreates missing nodes whose data still exists (`recreate-nodes.ts`).
+ * 2. The run waits until the commands that the killed backend started have exited.
+ * 3. After an interrupted trial the run restores the lab, and after an interrupted restore it repeats the restore. In
+ *    both cases it ends there.
+ * 4. It starts stopped nodes, unless that would cause a split brain or empty a database, and recreates missing nodes
+ *    whose data still exists.
  * 5. It waits for the nodes to respond, because only they know the cluster's membership.
  * 6. It plans the deploy again. The recipe omits what already exists, so the plan contains only what remains to be
  *    done.
- * 7. Finally it runs the follow-up actions of the lab file, starting with the first one that has not run
- *    (`follow-up-states.ts`).
+ * 7. Finally it runs the follow-up actions of the lab file, starting with the first one that has not run.
  *
  * This function performs steps 4 to 6. It is also used when a user retries a failed deploy.
- * @param reusedVolumes see {@link reuseVolumes}
+ * @param reusedVolumes the volumes that earlier attempts of this run have reused, and that a retry must not empty. This
+ *   call adds its own
  */
 export async function planFinishSteps(
   deps: RunsDeps,
@@ -44,45 +44,47 @@ export async function planFinishSteps(
   reusedVolumes: Set<string>,
 ): Promise<readonly Step[]> {
   const { engine, images, labs, recipes } = deps;
-  await startStopped(deps, lab);
+  await startStoppedNodes(deps, lab);
   await recreateMissingNodes(deps, lab);
   // This edit changes no link fault. It is made for its side effect: the engine removes idle sidecars, such as those
   // left by an interrupted change.
   await engine.links.change(lab, (links) => links, { signal: new AbortController().signal });
-  const [found, volumes] = await Promise.all([engine.list(lab), engine.volumes.list(lab)]);
-  const request = readLabRequest(lab, found);
-  const recipe = getLabRecipe(recipes, request, found);
-  const view = hasRunningNode(found) ? await waitForNodesToRespond(labs, lab, recipe) : null;
-  const roles = listNetworkRoles(recipe, request);
-  // If the subnets cannot be derived from the lab's objects, choose new ones, with no further subnets to avoid.
-  const subnets = deriveLabSubnets(found, roles) ?? (await subnetChoice.choose(lab, roles, []));
-  const labState = { request, subnets, found, view, ...(await resolveImageTags(images, recipe, request)) };
+  const [resources, volumes] = await Promise.all([engine.list(lab), engine.volumes.list(lab)]);
+  const request = readLabRequest(lab, resources);
+  const recipe = getLabRecipe(recipes, request, resources);
+  const view = hasRunningNode(resources) ? await waitForNodesToRespond(labs, lab, recipe) : null;
+  const networkRoles = listNetworkRoles(recipe, request);
+  // If the subnets cannot be derived from the lab's resources, choose new ones.
+  const subnets =
+    deriveLabSubnets(resources, networkRoles) ??
+    (await subnetChoice.choose(lab, networkRoles, /* subnets to avoid */ []));
+  const labState = { request, subnets, found: resources, view, ...(await resolveImageTags(images, recipe, request)) };
   const imageInUse = await findImageInUse(engine, recipe, labState);
   const plan =
     imageInUse === null
       ? recipe.deploy(labState)
       : recipe.deploy({ ...labState, image: imageInUse }).filter(({ kind }) => kind !== 'image');
-  const steps = reuseVolumes(plan, { found, volumes }, reusedVolumes);
-  // In the middle of an upgrade the lab cannot become healthy, because upgraded nodes wait for the others. So only
-  // create the nodes.
-  const { upgradedNodes } = await getLabImages(deps, recipe, { request, found });
-  const hasMixedVersions = upgradedNodes.length > 0 && upgradedNodes.length < found.nodes.length;
+  const steps = reuseVolumes(plan, { found: resources, volumes }, reusedVolumes);
+  // In the middle of an upgrade the lab cannot become healthy, because upgraded nodes wait for the others. So only the
+  // steps that create nodes are returned.
+  const { upgradedNodes } = await getLabImages(deps, recipe, { request, found: resources });
+  const hasMixedVersions = upgradedNodes.length > 0 && upgradedNodes.length < resources.nodes.length;
   return hasMixedVersions ? steps.filter(({ kind }) => kind === 'nodes') : steps;
 }
 
 /** Starts the lab's stopped nodes. @throws LabError if that would cause a split brain or lose writes */
-async function startStopped(deps: RunsDeps, lab: string): Promise<void> {
+async function startStoppedNodes(deps: RunsDeps, lab: string): Promise<void> {
   const { engine, labs, recipes } = deps;
-  const found = await labs.find(lab);
-  const stoppedNodes = found.nodes.filter(({ state }) => state === 'stopped');
+  const resources = await labs.find(lab);
+  const stoppedNodes = resources.nodes.filter(({ state }) => state === 'stopped');
   if (stoppedNodes.length === 0) return;
-  const recipe = getLabRecipe(recipes, readLabRequest(lab, found), found);
-  // A recipe has `startsActive` if a server can start as a primary, and so become a second one.
+  const recipe = getLabRecipe(recipes, readLabRequest(lab, resources), resources);
+  // Only such a recipe has servers that can start as a primary, and so become a second one.
   if (recipe.startsActive !== undefined) {
-    const view = hasRunningNode(found) ? await labs.inspect(lab, { timeout: planInspectTimeoutMs }) : null;
-    await refuseSecondActive(engine, { lab, recipe, nodes: found.nodes, view });
+    const view = hasRunningNode(resources) ? await labs.inspect(lab, { timeout: planInspectTimeoutMs }) : null;
+    await refuseSecondActive(engine, { lab, recipe, nodes: resources.nodes, view });
   }
-  // `isImplied` tells the guard that the start is a side effect of what the user requested.
+  // The user has not asked for this start explicitly; it is a side effect of finishing the lab.
   await guardNodeReturn(
     deps,
     lab,
@@ -95,37 +97,36 @@ async function startStopped(deps: RunsDeps, lab: string): Promise<void> {
 
 /** Recreates and starts missing nodes whose data still exists. */
 export async function recreateMissingNodes(deps: RunsDeps, lab: string): Promise<void> {
-  const [found, volumes] = await Promise.all([deps.labs.find(lab), deps.engine.volumes.list(lab)]);
+  const [resources, volumes] = await Promise.all([deps.labs.find(lab), deps.engine.volumes.list(lab)]);
   if (volumes.length === 0) return;
-  const request = readLabRequest(lab, found);
-  const recipe = getLabRecipe(deps.recipes, request, found);
-  const subnets = deriveLabSubnets(found, listNetworkRoles(recipe, request));
+  const request = readLabRequest(lab, resources);
+  const recipe = getLabRecipe(deps.recipes, request, resources);
+  const subnets = deriveLabSubnets(resources, listNetworkRoles(recipe, request));
+  // Only a recipe that can be upgraded stores its data in volumes, which outlive the containers.
   if (recipe.upgrade === undefined || subnets === null) return;
-  const images = await getLabImages(deps, recipe, { request, found });
-  // Only a recipe with an `upgrade` gets here. Such a recipe stores its data in volumes, which outlive the containers.
-  const labRemnants = { recipe, request, subnets, found, volumes, images };
+  const images = await getLabImages(deps, recipe, { request, found: resources });
+  const labRemnants = { recipe, request, subnets, found: resources, volumes, images };
   if (!needsRecreation(labRemnants)) return;
-  const view = hasRunningNode(found) ? await waitForNodesToRespond(deps.labs, lab, recipe) : null;
+  const view = hasRunningNode(resources) ? await waitForNodesToRespond(deps.labs, lab, recipe) : null;
   const hasRespondingNode = view?.nodes.some(({ answers }) => answers.answers) === true;
-  const members = hasRespondingNode ? listCountedNodes(view, subnets) : null;
-  // Null means that the membership is unknown. A lab without any container has no cluster, and so no members.
-  await recreateNodes(deps, { ...labRemnants, members: found.nodes.length === 0 ? [] : members });
+  const membersIfKnown = hasRespondingNode ? listCountedNodes(view, subnets) : null;
+  // A lab without any container has no cluster, so it is known to have no members.
+  await recreateNodes(deps, { ...labRemnants, members: resources.nodes.length === 0 ? [] : membersIfKnown });
 }
 
 const hasRunningNode = ({ nodes }: FoundResources): boolean => nodes.some(({ state }) => state === 'running');
 
 /**
- * How long a node may take to respond once its daemons listen. It is also how long the daemons may take to begin
- * listening after the node's start. A busy machine needs this much.
+ * How long a node may take for each of two phases: from its start until its daemons listen, and from then until they
+ * respond. A busy machine needs this much.
  */
 const responseTimeoutMs = 10_000;
 
 /**
- * Waits until all running nodes of a lab have responded or have timed out, and returns a view of the lab. The recipe
- * decides what an unresponsive node means.
+ * Waits until all running nodes of a lab have responded or have timed out, and returns a view of the lab.
  *
- * A node whose daemons still do not listen `responseTimeoutMs` after its start belongs to no cluster yet, so it is not
- * waited for. The exception is a recipe with `respondsUnformed`, whose nodes listen even outside a cluster.
+ * In most recipes, the daemons only listen once the node is in a cluster. A node whose daemons do not listen
+ * `responseTimeoutMs` after its start is therefore not waited for.
  * @throws LabError 'input/unknown' | 'engine/unreachable'
  */
 export async function waitForNodesToRespond(
@@ -158,13 +159,13 @@ const listUnresponsiveNodes = ({ nodes }: LabView) =>
 
 /** Returns how much longer to wait for an unresponsive node. */
 function getRemainingWaitMs(
-  { answers, since }: NodeView,
+  { answers, since: startedAt }: NodeView,
   { respondsUnformed }: Pick<Recipe, 'respondsUnformed'>,
 ): number {
-  // `asking` means that the initial poll is still pending, and `observedAt` that the node has responded before.
-  const listens = respondsUnformed === true || answers.asking === true || answers.observedAt !== null;
-  if (listens) return responseTimeoutMs;
-  // Otherwise wait only for the rest of the time that the daemons have after the node's start (`since`).
+  const hasRespondedBefore = answers.observedAt !== null;
+  const isPresumedListening = respondsUnformed === true || answers.asking === true || hasRespondedBefore;
+  if (isPresumedListening) return responseTimeoutMs;
+  // Wait only for the rest of the time in which the daemons may begin to listen.
   const now = Date.now();
-  return (since ?? now) + responseTimeoutMs - now;
+  return (startedAt ?? now) + responseTimeoutMs - now;
 }

@@ -6,7 +6,7 @@ import { WalkthroughRecorder, type RecorderDeps } from './recorder.ts';
 /** The registry of the labs that are being recorded for the draft of a walkthrough. */
 export class WalkthroughRecorders {
   readonly #recorders = new Map<string, WalkthroughRecorder>();
-  readonly #watchers = new Set<{ readonly lab: string; readonly push: (since: number | null) => void }>();
+  readonly #watchers = new Set<{ readonly lab: string; readonly push: (startedAt: number | null) => void }>();
 
   constructor(
     private readonly deps: RecorderDeps,
@@ -21,8 +21,9 @@ export class WalkthroughRecorders {
   async begin(lab: string): Promise<void> {
     if (this.#recorders.has(lab)) return;
     await new Promise<void>((resolve, reject) => {
-      const recorder: WalkthroughRecorder = new WalkthroughRecorder(lab, this.deps, resolve, (error) => {
-        if (this.#recorders.get(lab) === recorder) this.#close(lab);
+      // The last callback is called when the recording ends by itself, with null if the lab was destroyed.
+      const recorder: WalkthroughRecorder = new WalkthroughRecorder(lab, this.deps, /* onBegin */ resolve, (error) => {
+        if (this.#recorders.get(lab) === recorder) this.#closeRecorder(lab);
         if (error === null) resolve();
         else reject(fromWireError(error));
       });
@@ -41,33 +42,33 @@ export class WalkthroughRecorders {
       throw new LabError('input/unknown', `${lab} is not being recorded.`, { field: 'lab', fix: 'Start a recording.' });
     const text = await recorder.draft();
     const path = await this.files.storeDraft(lab, text);
-    this.#close(lab);
+    this.#closeRecorder(lab);
     return { text, path };
   }
 
   /**
-   * Calls `push` with the start time of the lab's recording, or null if there is none, and again after each change.
+   * Calls `onChange` now and after each change, with the start time of the lab's recording, or null if there is none.
    * Returns a function that unsubscribes.
    */
-  watch(lab: string, push: (since: number | null) => void): () => void {
-    const watcher = { lab, push };
+  watch(lab: string, onChange: (startedAt: number | null) => void): () => void {
+    const watcher = { lab, push: onChange };
     this.#watchers.add(watcher);
-    push(this.#recorders.get(lab)?.since ?? null);
+    onChange(this.#recorders.get(lab)?.since ?? null);
     return () => this.#watchers.delete(watcher);
   }
 
   close(): void {
-    for (const lab of [...this.#recorders.keys()]) this.#close(lab);
+    for (const lab of [...this.#recorders.keys()]) this.#closeRecorder(lab);
   }
 
-  #close(lab: string): void {
+  #closeRecorder(lab: string): void {
     this.#recorders.get(lab)?.close();
     this.#recorders.delete(lab);
     this.#notify(lab);
   }
 
   #notify(lab: string): void {
-    const since = this.#recorders.get(lab)?.since ?? null;
-    for (const watcher of this.#watchers) if (watcher.lab === lab) watcher.push(since);
+    const startedAt = this.#recorders.get(lab)?.since ?? null;
+    for (const watcher of this.#watchers) if (watcher.lab === lab) watcher.push(startedAt);
   }
 }

@@ -10,17 +10,17 @@ type CheckViews = Readonly<Record<string, CheckView>>;
 interface StepChecksDeps {
   readonly client: Pick<BackendClient, 'subscribe'>;
   readonly commands: Pick<StepCommands, 'shell' | 'states'>;
-  /** Whether the command of a condition is allowed to run. */
+  /** Whether the user has allowed the command with which a check tests this condition. */
   readonly mayRun: (condition: string) => boolean;
 }
 
 /**
  * Evaluates the checks of the walkthrough step that is shown. A step consists of tasks, each with commands and the
- * checks that they fulfil. A check of an earlier task stays done once it has been done.
+ * checks that they fulfil.
  */
 export class StepChecks {
   readonly #lastDoneViewById = new Map<string, CheckView>();
-  #live: LiveChecks | null = null;
+  #liveChecks: LiveChecks | null = null;
   #views: CheckViews = {};
 
   constructor(
@@ -44,16 +44,16 @@ export class StepChecks {
     if (checks.length === 0) return;
     const { client, commands, mayRun } = this.deps;
     const onChange = (views: CheckViews) => {
-      this.#views = this.#keepEarlierDone(step, views);
+      this.#views = this.#withEarlierChecksDone(step, views);
       this.onChange();
     };
-    this.#live = new LiveChecks({ shell: commands.shell, client, checks, mayRun, onChange });
-    this.#views = this.#live.views;
+    this.#liveChecks = new LiveChecks({ shell: commands.shell, client, checks, mayRun, onChange });
+    this.#views = this.#liveChecks.views;
   }
 
   stop(): void {
-    this.#live?.close();
-    this.#live = null;
+    this.#liveChecks?.close();
+    this.#liveChecks = null;
     this.#views = {};
   }
 
@@ -63,14 +63,14 @@ export class StepChecks {
   }
 
   /**
-   * Returns the checks' states, in which a check of an earlier task stays done if it has been done once. A later task
-   * can undo such a check, e.g. by starting what the earlier task stopped. The current task is the last one with checks
-   * whose commands have begun.
+   * Returns the checks' states, in which a check of an earlier task stays done if it has been done once. This is needed
+   * because a later task can undo such a check, e.g. by starting what the earlier task stopped.
    */
-  #keepEarlierDone({ blocks }: WalkthroughStep, views: CheckViews): CheckViews {
+  #withEarlierChecksDone({ blocks }: WalkthroughStep, views: CheckViews): CheckViews {
     for (const [id, view] of Object.entries(views)) if (view.state === 'done') this.#lastDoneViewById.set(id, view);
     const hasBegun = (command: CommandBlock) => this.deps.commands.states.get(command).state !== 'todo';
     const tasks = groupIntoTasks(blocks);
+    // The current task is the last one that has checks, and in which a command has begun.
     const currentTaskIndex = tasks.findLastIndex(
       ({ commands, checks }) => checks.length > 0 && commands.some(hasBegun),
     );

@@ -7,19 +7,17 @@ const progressSchema = v.object({
   lab: v.nullable(v.string()),
   /** The ID of the step that was last shown. */
   step: v.string(),
-  /** The index of that step. */
+  /** The index of `step` in the walkthrough. */
   at: v.number(),
-  /** The index of the step that the last jump went to. */
+  /** The index of the step to which the user last skipped, without completing the steps before it. */
   reached: v.optional(v.number()),
   /** The IDs of the steps that were completed, in any lab. */
   done: v.array(v.string()),
   /** The indexes of the chosen answers, by the ID of the question. */
   answers: v.record(v.string(), v.array(v.number())),
-  /** For a file that is not shipped with Quorate: the conditions whose commands the user has confirmed. */
+  /** For a walkthrough that is not shipped with Quorate: the checks whose commands the user has allowed to run. */
   confirmed: v.optional(v.array(v.string())),
-  /**
-   * The nodes to which `find` variables such as `leader` were resolved. Missing in progress from an earlier release.
-   */
+  /** The node for which each variable such as `leader` stands. Missing in progress from an earlier release. */
   found: v.optional(v.record(v.string(), v.string())),
 });
 export type WalkthroughProgress = v.InferOutput<typeof progressSchema>;
@@ -36,9 +34,9 @@ export type AllProgress = Readonly<Record<string, WalkthroughProgress>>;
  * write.
  */
 export class ProgressStore {
-  readonly #listeners = new Set<(all: AllProgress) => void>();
+  readonly #listeners = new Set<(allProgress: AllProgress) => void>();
   /** The end of the queue of writes. It never rejects. */
-  #writing: Promise<void> = Promise.resolve();
+  #writeQueue: Promise<void> = Promise.resolve();
   readonly #file: StateFile;
   #unwatch: (() => void) | null = null;
 
@@ -49,7 +47,7 @@ export class ProgressStore {
 
   /** Returns the progress in all walkthroughs, after this instance's pending writes. */
   async all(): Promise<AllProgress> {
-    await this.#writing;
+    await this.#writeQueue;
     // An unreadable file counts as empty here. The next `save` reports the error.
     return parseFile(await this.#file.read().catch(() => null)).walkthroughs;
   }
@@ -64,28 +62,28 @@ export class ProgressStore {
       await this.#file.change((text) => {
         if (v.is(laterVersionSchema, tryParseJson(text ?? '')))
           throw new Error(`${this.#file.path} was written by a later version of Quorate, so it is not changed.`);
-        const { rest, isDamaged, ...before } = parseFile(text);
-        const { [name]: previousEntry, ...otherEntries } = before.walkthroughs;
+        const { rest, isDamaged, walkthroughs: storedEntries } = parseFile(text);
+        const { [name]: previousEntry, ...otherEntries } = storedEntries;
         walkthroughs =
           progress === null
             ? otherEntries
-            : { ...withoutLab(otherEntries, progress.lab), [name]: { ...pickUnknownKeys(previousEntry), ...progress } };
+            : { ...detachLab(otherEntries, progress.lab), [name]: { ...pickUnknownKeys(previousEntry), ...progress } };
         return { text: `${JSON.stringify({ ...rest, version: 1, walkthroughs }, null, 2)}\n`, isDamaged };
       });
       for (const listener of this.#listeners) listener(walkthroughs);
     };
-    const writing = this.#writing.then(write);
-    this.#writing = writing.catch(() => undefined);
-    return writing;
+    const thisWrite = this.#writeQueue.then(write);
+    this.#writeQueue = thisWrite.catch(() => undefined);
+    return thisWrite;
   }
 
   /** Resolves when all pending writes are done. */
   flush(): Promise<void> {
-    return this.#writing;
+    return this.#writeQueue;
   }
 
   /** Calls `onChange` after each change, including those by other instances. Returns a function that unsubscribes. */
-  watch(onChange: (all: AllProgress) => void): () => void {
+  watch(onChange: (allProgress: AllProgress) => void): () => void {
     this.#listeners.add(onChange);
     this.#unwatch ??= this.#file.watch(() => void this.#notify());
     return () => {
@@ -97,15 +95,12 @@ export class ProgressStore {
   }
 
   async #notify(): Promise<void> {
-    const all = await this.all();
-    for (const listener of this.#listeners) listener(all);
+    const allProgress = await this.all();
+    for (const listener of this.#listeners) listener(allProgress);
   }
 }
 
-/**
- * Parses the file and returns every valid entry, so that one damaged entry does not lose the others. `rest` is the
- * whole parsed file, whose unknown keys are written back. `isDamaged` is true if anything was invalid.
- */
+/** Parses the file and returns every valid entry, so that one damaged entry does not lose the others. */
 function parseFile(text: string | null): {
   readonly walkthroughs: AllProgress;
   readonly rest: object;
@@ -129,8 +124,8 @@ const pickUnknownKeys = (progress: WalkthroughProgress | undefined): object =>
   Object.fromEntries(Object.entries(progress ?? {}).filter(([key]) => !(key in progressSchema.entries)));
 
 /** Detaches a lab from all these walkthroughs, because a lab has only one walkthrough at a time. */
-function withoutLab(all: AllProgress, lab: string | null): Record<string, WalkthroughProgress> {
-  const entries = Object.entries(all).map(([name, progress]) => [
+function detachLab(allProgress: AllProgress, lab: string | null): Record<string, WalkthroughProgress> {
+  const entries = Object.entries(allProgress).map(([name, progress]) => [
     name,
     lab !== null && progress.lab === lab ? { ...progress, lab: null } : progress,
   ]);

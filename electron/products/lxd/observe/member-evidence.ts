@@ -10,15 +10,11 @@ import type { LxdSources } from './sources.ts';
 
 /**
  * Collects the evidence for diagnosing LXD members: their certificates, disks and logs, and the cluster's trust store
- * and warnings. It owns a `MemberFiles` source for each node, and `current` combines those with the daemons' reports
- * and the global database.
+ * and warnings. It reads each node's files, and combines them with the daemons' reports and the global database.
  */
 export class EvidenceSource implements ObserverPart {
   readonly #files: NodeSources<MemberFiles>;
-  /**
-   * The nodes that were serving members at the last change. The files of a new member are read at once, because a node
-   * gets its `cluster.crt` when it joins.
-   */
+  /** The members whose daemons served API requests at the last change. */
   #servingMembers: readonly string[] = [];
 
   constructor(
@@ -36,7 +32,10 @@ export class EvidenceSource implements ObserverPart {
     return this.lab.nodes.running.every((node) => this.#files.get(node)?.isReading !== true);
   }
 
-  /** Called by the observer after each change. Reads the files of the nodes that have just become serving members. */
+  /**
+   * Called by the observer after each change. Rereads the files of the nodes that have just become serving members,
+   * because a node gets its `cluster.crt` when it joins.
+   */
   react(): void {
     const members = this.lab.nodes.running.filter(
       (node) => this.daemons.get(node)?.serves === true && this.#isMember(node),
@@ -53,24 +52,27 @@ export class EvidenceSource implements ObserverPart {
   /**
    * Returns the current evidence. Members whose join is still pending are left out.
    * @param rows the contents of the global database, or null while they are unknown
-   * @param nodeAt returns the lab node that has an address
    */
-  current(rows: GlobalRows | null, nodeAt: (address: string) => string | null): ClusterEvidence {
-    // The state 1 marks a pending join. While the rows are unknown, no member is left out.
-    const joinedAddresses = rows?.nodes.filter((row) => row['state'] !== 1).map((row) => getCellText(row, 'address'));
+  current(rows: GlobalRows | null, findNodeByAddress: (address: string) => string | null): ClusterEvidence {
+    // While the rows are unknown, no member is left out.
+    const pendingJoinState = 1;
+    const joinedAddresses = rows?.nodes
+      .filter((row) => row['state'] !== pendingJoinState)
+      .map((row) => getCellText(row, 'address'));
     return {
       members: this.lab.nodes.running
         .flatMap((node) => this.#buildMemberEvidence(node) ?? [])
         .filter(({ address }) => joinedAddresses === undefined || joinedAddresses.includes(address)),
       trustStore: rows?.certificates.map((row) => getCellText(row, 'fingerprint')) ?? null,
-      // The product's own warnings: a reporter has seen clock skew, or a failed heartbeat to a subject node.
+      // The product's own warnings, of two kinds: the reporter has seen clock skew, or its heartbeat to the subject has
+      // failed. Warnings about nodes outside the lab are dropped.
       reports: (rows?.warnings ?? []).flatMap((row) => {
-        const node = nodeAt(getCellText(row, 'reporter'));
+        const node = findNodeByAddress(getCellText(row, 'reporter'));
         const text = getCellText(row, 'message');
         const isClockSkew = text.startsWith('leaderTime:');
-        const about = isClockSkew ? null : nodeAt(getCellText(row, 'subject'));
-        const isSubjectUnknown = about === null && !isClockSkew;
-        return node === null || isSubjectUnknown ? [] : [{ node, failedNode: about, text }];
+        const failedNode = isClockSkew ? null : findNodeByAddress(getCellText(row, 'subject'));
+        const isSubjectUnknown = failedNode === null && !isClockSkew;
+        return node === null || isSubjectUnknown ? [] : [{ node, failedNode: failedNode, text }];
       }),
       now: this.lab.now(),
     };
@@ -96,18 +98,18 @@ export class EvidenceSource implements ObserverPart {
   /** Returns the evidence about one node, or null if it is not a member or its files have not been read. */
   #buildMemberEvidence(node: string): MemberEvidence | null {
     const daemon = this.daemons.get(node);
-    const facts = this.#files.get(node)?.facts ?? null;
-    const foundNode = this.lab.nodes.findByName(node);
+    const fileFacts = this.#files.get(node)?.facts ?? null;
+    const container = this.lab.nodes.findByName(node);
     const address = this.#findRaftAddress(node);
-    if (daemon === undefined || address === null || facts === null || foundNode === undefined) return null;
+    if (daemon === undefined || address === null || fileFacts === null || container === undefined) return null;
     return {
-      ...facts,
+      ...fileFacts,
       // A cut node is expected to lack its address.
-      ...(listDetachedAddresses(foundNode).length > 0 ? { addressError: null } : {}),
+      ...(listDetachedAddresses(container).length > 0 ? { addressError: null } : {}),
       node,
       address,
       isOwnAddress: this.lab.nodes.listAddresses(node).includes(parseRaftHost(address)),
-      // A daemon that does not find itself (`self`) among the Raft servers has an edited address setting.
+      // A daemon that does not find itself among the Raft servers has an edited address setting.
       otherSetting: daemon.self === null ? daemon.address : null,
       serves: daemon.serves,
       trustedFingerprints: daemon.trustedFingerprints,

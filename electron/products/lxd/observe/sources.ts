@@ -3,29 +3,29 @@ import type { LogFile } from '../../../core/recipes/log-file.ts';
 import { getLxdLogFile } from '../logs.ts';
 
 /**
- * The paths and names that the observer needs inside an LXD or Incus node. They are all that differs between the two
- * products for observation, and are the same on all nodes of a lab.
+ * The paths and names that the observer needs inside an LXD or Incus node. The observer treats both products alike
+ * apart from these.
  */
 export interface LxdSources {
   readonly database: Pick<DatabaseView, 'id' | 'title' | 'short'>;
-  /** Name of the product, e.g. `LXD`. */
+  /** E.g. `LXD`. */
   readonly product: string;
   /** Name of the daemon's service, e.g. `lxd`. It is shown on a node whose daemon responds. */
   readonly service: string;
-  /** The administrator's command, e.g. `lxd` or `incus admin`. */
+  /** E.g. `lxd` or `incus admin`. */
   readonly admin: string;
-  /** The client command, e.g. `lxc`. */
+  /** E.g. `lxc`. */
   readonly client: string;
-  /** Path of the daemon's unix socket. */
+  /** The daemon's Unix socket. */
   readonly socket: string;
-  /** The path of the node's local SQLite database. */
+  /** The node's local SQLite database. */
   readonly localDatabase: string;
   /** dqlite's data directory, which holds the global database. */
   readonly globalDatabase: string;
-  /** The paths of the server certificate and its key, with which the member authenticates to other members. */
+  /** The certificate with which the member authenticates to other members. */
   readonly certificate: string;
   readonly key: string;
-  /** The path of the cluster certificate, which all members present to their clients and to each other. */
+  /** The certificate that all members present to their clients and to each other. */
   readonly clusterCertificate: string;
   readonly clusterKey: string;
   readonly log: LogFile;

@@ -17,8 +17,8 @@ export const raftDatabases: readonly RaftOvnDatabase[] = [
 ];
 
 /**
- * The runit services of a member besides Open vSwitch: its database servers and their clients. After `sv up`, they also
- * start with the node.
+ * The runit services of a member besides Open vSwitch: its database servers and their clients. Once `sv up` has started
+ * them, they also start whenever the node does.
  */
 export const raftServices = { servers: ['ovn-nb', 'ovn-sb'], clients: ['ovn-northd', 'ovn-controller'] } as const;
 
@@ -36,6 +36,7 @@ export interface OvnRaftSettings {
   /** The Raft election timer in milliseconds. */
   readonly electionTimer: number;
   readonly datapath: DatapathType;
+  /** Whether the lab gets a demo network, with one workload on each node. */
   readonly demo: boolean;
 }
 
@@ -67,12 +68,12 @@ export function buildCreateClusterCommand(
 
 /**
  * Builds the command that creates the database file of a further server. When that server starts, it joins the cluster
- * of `remote`.
+ * through `existingMember`.
  */
 export function buildJoinClusterCommand(
   database: RaftOvnDatabase,
   labNode: OvnNodeAddresses,
-  remote: OvnNodeAddresses,
+  existingMember: OvnNodeAddresses,
   transport: OvsdbTransport,
 ) {
   return on(
@@ -82,7 +83,7 @@ export function buildJoinClusterCommand(
     getRaftDatabaseFile(database),
     database.name,
     formatRaftAddress(database, labNode, transport),
-    formatRaftAddress(database, remote, transport),
+    formatRaftAddress(database, existingMember, transport),
   );
 }
 
@@ -93,7 +94,11 @@ export function buildJoinClusterCommand(
 export function remoteSettings(labNodes: readonly OvnNodeAddresses[], transport: OvsdbTransport): readonly string[] {
   const formatRemotes = (port: number) =>
     labNodes.map((labNode) => `${transport}:${labNode.address.mgmt}:${port}`).join(',');
-  return [`external-ids:ovn-remote="${formatRemotes(6642)}"`, `external-ids:ovn-nb="${formatRemotes(6641)}"`];
+  const [northboundPort, southboundPort] = [6641, 6642];
+  return [
+    `external-ids:ovn-remote="${formatRemotes(southboundPort)}"`,
+    `external-ids:ovn-nb="${formatRemotes(northboundPort)}"`,
+  ];
 }
 
 /**

@@ -12,11 +12,7 @@ import type { TraceInput } from '../../../../shared/network/trace.ts';
 import { formatList } from '../../../../shared/text/sentences.ts';
 import { isInSubnet, parseEndpoint, iterateHostAddresses, isIpAddress, isIpv6 } from '../../../lib/ip.ts';
 
-/**
- * All logical ports of switches and routers, by their names in OVN. Each entry has the `port`, its `owner` (the switch
- * or router), and the owner's `kind`. A port's `peer` names the port at the other end of a link between a switch and a
- * router, and is null for a workload.
- */
+/** All logical ports of switches and routers, by their names in OVN. The `owner` of a port is its switch or router. */
 export type PortsByName = ReadonlyMap<string, OwnedPort>;
 
 /** The switch port from which a traced packet is sent, with its switch. */
@@ -31,7 +27,9 @@ export const listPortIps = (ownedPort: OwnedPort): readonly string[] =>
 
 /** Lists the router ports that a switch is connected to. */
 export const listConnectedRouterPorts = (ports: PortsByName, logicalSwitch: LogicalSwitch) =>
-  logicalSwitch.ports.flatMap(({ peer }) => ports.get(peer ?? '') ?? []).filter((one) => one.kind === 'router');
+  logicalSwitch.ports
+    .flatMap(({ peer }) => ports.get(peer ?? '') ?? [])
+    .filter((peerPort) => peerPort.kind === 'router');
 
 /** Lists the addresses that a router translates: those of its NAT rules and load balancers. */
 export function listVirtualAddresses(
@@ -39,7 +37,7 @@ export function listVirtualAddresses(
   { nat, loadBalancers }: LogicalRouter,
 ): readonly string[] {
   const balancers = network.loadBalancers.filter(({ id }) => loadBalancers.includes(id));
-  const vips = balancers.flatMap((one) => one.vips.map(({ vip }) => parseEndpoint(vip).address));
+  const vips = balancers.flatMap((balancer) => balancer.vips.map(({ vip }) => parseEndpoint(vip).address));
   return [...nat.map(({ externalIp }) => externalIp), ...vips];
 }
 
@@ -48,8 +46,10 @@ export function listVirtualAddresses(
  * @throws LabError 'input/invalid' if several have the alias
  */
 export function findTracePort(ports: PortsByName, field: 'from' | 'to', name: string): OwnedPort | undefined {
-  const aliased = [...ports.values()].filter((one) => one.kind === 'switch' && one.port.alias === name);
-  return ports.get(name) ?? requireUnique(aliased, field, `the name ${name}`);
+  const portsWithAlias = [...ports.values()].filter(
+    (ownedPort) => ownedPort.kind === 'switch' && ownedPort.port.alias === name,
+  );
+  return ports.get(name) ?? getOnlyCandidate(portsWithAlias, field, `the name ${name}`);
 }
 
 /**
@@ -63,12 +63,13 @@ export function resolveSender(
   { from, to }: Pick<TraceInput, 'from' | 'to'>,
 ): SendingPort {
   const listPortsWithAddress = () =>
-    [...ports.values()].filter((one) => listPortIps(one).some((ip) => isInSubnet(ip, from)));
+    [...ports.values()].filter((ownedPort) => listPortIps(ownedPort).some((ip) => isInSubnet(ip, from)));
   const sender =
     findTracePort(ports, 'from', from) ??
-    requireUnique(listPortsWithAddress(), 'from', from) ??
-    requireUnique(listIngressPorts(network, ports, from, to), 'from', `a way from ${from}`);
+    getOnlyCandidate(listPortsWithAddress(), 'from', from) ??
+    getOnlyCandidate(listIngressPorts(network, ports, from, to), 'from', `a way from ${from}`);
   if (sender === undefined) throw unknownPortError('from', from);
+  // A switch port has a `peer` if it leads to a router or another switch.
   if (sender.kind === 'router' || sender.port.peer !== null)
     throw invalidTraceInput(
       'from',
@@ -80,21 +81,22 @@ export function resolveSender(
 /** Lists the localnet ports through which a packet from an outside address could enter. */
 function listIngressPorts(network: LogicalNetwork, ports: PortsByName, from: string, to: string): readonly OwnedPort[] {
   if (!isIpAddress(from)) return [];
-  const localnetPorts = [...ports.values()].flatMap((one) =>
-    one.kind === 'switch' && one.port.type === 'localnet' ? [one] : [],
+  const localnetPorts = [...ports.values()].flatMap((ownedPort) =>
+    ownedPort.kind === 'switch' && ownedPort.port.type === 'localnet' ? [ownedPort] : [],
   );
-  const isOnSwitch = ({ subnets }: LogicalSwitch, address: string) => subnets.some((one) => isInSubnet(one, address));
-  // An address in the subnet of a switch can only enter through that switch's own localnet port. A free address of an
-  // inner switch is more often a typo than a host outside.
-  if (network.switches.some((one) => isOnSwitch(one, from)))
-    return localnetPorts.filter(({ owner }) => isOnSwitch(owner, from));
+  const isInSwitchSubnet = ({ subnets }: LogicalSwitch, address: string) =>
+    subnets.some((subnet) => isInSubnet(subnet, address));
+  // An address in the subnet of a switch can only enter through that switch's own localnet port. If the switch has
+  // none, the list is empty, because the address is then more likely a typo than a host outside.
+  if (network.switches.some((logicalSwitch) => isInSwitchSubnet(logicalSwitch, from)))
+    return localnetPorts.filter(({ owner }) => isInSwitchSubnet(owner, from));
   const hasRouterForDestination = (logicalSwitch: LogicalSwitch) =>
     listConnectedRouterPorts(ports, logicalSwitch).some(({ owner }) =>
-      listVirtualAddresses(network, owner).some((one) => isInSubnet(one, to)),
+      listVirtualAddresses(network, owner).some((virtualAddress) => isInSubnet(virtualAddress, to)),
     );
-  // Otherwise prefer a switch with the destination's subnet, then the only localnet port, or one whose router
-  // translates the destination.
-  const onDestinationSubnet = localnetPorts.filter(({ owner }) => isOnSwitch(owner, to));
+  // Otherwise try, in this order: the switches with the destination's subnet, the only localnet port, and the switches
+  // whose router translates the destination.
+  const onDestinationSubnet = localnetPorts.filter(({ owner }) => isInSwitchSubnet(owner, to));
   if (onDestinationSubnet.length > 0) return onDestinationSubnet;
   if (localnetPorts.length === 1) return localnetPorts;
   return localnetPorts.filter(({ owner }) => hasRouterForDestination(owner));
@@ -110,13 +112,16 @@ export function findFreeAddress(
   logicalSwitch: LogicalSwitch,
   excludedAddress: string,
 ): string | null {
-  const routers = listConnectedRouterPorts(ports, logicalSwitch);
+  const routerPorts = listConnectedRouterPorts(ports, logicalSwitch);
   const taken = new Set([
     excludedAddress,
     ...logicalSwitch.ports.flatMap(({ ips }) => ips),
-    ...routers.flatMap((one) => [...listPortIps(one), ...listVirtualAddresses(network, one.owner)]),
+    ...routerPorts.flatMap((ownedPort) => [
+      ...listPortIps(ownedPort),
+      ...listVirtualAddresses(network, ownedPort.owner),
+    ]),
   ]);
-  for (const subnet of logicalSwitch.subnets.filter((one) => !isIpv6(one)))
+  for (const subnet of logicalSwitch.subnets.filter((cidr) => !isIpv6(cidr)))
     for (const host of iterateHostAddresses(subnet)) if (!taken.has(host)) return host;
   return null;
 }
@@ -125,7 +130,11 @@ export function findFreeAddress(
  * Returns the only candidate, or undefined if there is none. Throws a validation error if there are several.
  * @param sharedProperty what all candidates have, for the message, e.g. `the name vm1`
  */
-function requireUnique(candidates: readonly OwnedPort[], field: string, sharedProperty: string): OwnedPort | undefined {
+function getOnlyCandidate(
+  candidates: readonly OwnedPort[],
+  field: string,
+  sharedProperty: string,
+): OwnedPort | undefined {
   if (candidates.length <= 1) return candidates[0];
   const names = candidates.slice(0, 5).map(({ port, owner }) => `${port.name} on ${getRowTitle(owner)}`);
   throw invalidTraceInput(

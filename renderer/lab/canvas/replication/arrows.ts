@@ -20,24 +20,28 @@ export interface ReplicationArrow<Link> {
   readonly link: Link;
   /** The path from the source to the tip, which touches the replica. Each segment is horizontal or vertical. */
   readonly points: readonly WorldPoint[];
-  /** The label. `across`: the arrow runs between its two lines of text. `beside`: the arrow runs down its left side. */
+  /**
+   * The position of the label, which has two lines of text. `across`: the arrow runs between the two lines. `beside`:
+   * the arrow runs down the label's left side.
+   */
   readonly label: WorldPoint & { readonly width: number; readonly is: 'across' | 'beside' };
 }
 
 /**
- * Assigns each source a horizontal lane above the row, from 0 for the lowest. Sources share a lane if their arrows do
- * not overlap.
+ * Assigns each source node a lane above the row, from 0 for the lowest. Sources share a lane if their arrows do not
+ * overlap.
  */
 export function assignArrowLanes(
   links: readonly ReplicationEnds[],
   positions: ReadonlyMap<string, WorldPoint>,
 ): ReadonlyMap<string, number> {
+  const unassignedLane = -1;
   const spans = [...new Set(links.flatMap(({ from }) => from ?? []))].map((source) => {
     const ends = [source, ...links.filter(({ from }) => from === source).map(({ to }) => to)];
     const xs = ends.map((name) => positions.get(name)?.x ?? 0);
-    return { source, left: Math.min(...xs), right: Math.max(...xs), lane: -1 };
+    return { source, left: Math.min(...xs), right: Math.max(...xs), lane: unassignedLane };
   });
-  // The narrowest spans get the lowest lanes. A lane of -1 is not assigned yet.
+  // The narrowest spans get the lowest lanes.
   const narrowestFirst = spans.toSorted((a, b) => a.right - a.left - (b.right - b.left));
   for (const span of narrowestFirst) {
     const takenLanes = spans
@@ -52,32 +56,32 @@ export function assignArrowLanes(
 /**
  * Routes the arrows of all replication links. In a tree they go from left to right, unless the user has dragged a
  * replica elsewhere. Otherwise they run above the nodes.
- * @param box the size of a node as currently drawn, in world units
+ * @param nodeSize the size of a node as currently drawn, in world units
  */
 export function routeReplicationArrows<Link extends ReplicationEnds>(
   links: readonly Link[],
   positions: ReadonlyMap<string, WorldPoint>,
-  box: BoxSize,
+  nodeSize: BoxSize,
   { shape, labelClearance, linkOffsetX }: LinkRouting,
 ): readonly ReplicationArrow<Link>[] {
   const lanes = assignArrowLanes(links, positions);
-  const half = { x: box.width / 2, y: box.height / 2 };
-  const startOffsetX = Math.min(linkOffsetX, half.x - 4);
+  const halfNode = { x: nodeSize.width / 2, y: nodeSize.height / 2 };
+  const startOffsetX = Math.min(linkOffsetX, halfNode.x - 4);
   return links.flatMap((link): ReplicationArrow<Link>[] => {
     const from = link.from === null ? undefined : positions.get(link.from);
     const to = positions.get(link.to);
     if (to === undefined) return [];
     // In a tree, the arrow runs right to a vertical trunk, along the trunk, and then right into the replica.
-    if (shape === 'tree' && from !== undefined && to.x - from.x >= box.width + treeGap / 2) {
-      const tip = { x: to.x - half.x, y: to.y };
-      const trunkX = Math.max(from.x + half.x + 16, tip.x - treeGap + 16);
-      const points = [{ x: from.x + half.x, y: from.y }, { x: trunkX, y: from.y }, { x: trunkX, y: to.y }, tip];
+    if (shape === 'tree' && from !== undefined && to.x - from.x >= nodeSize.width + treeGap / 2) {
+      const tip = { x: to.x - halfNode.x, y: to.y };
+      const trunkX = Math.max(from.x + halfNode.x + 16, tip.x - treeGap + 16);
+      const points = [{ x: from.x + halfNode.x, y: from.y }, { x: trunkX, y: from.y }, { x: trunkX, y: to.y }, tip];
       return [{ link, points, label: { x: trunkX + 4, y: to.y, width: tip.x - trunkX - 16, is: 'across' } }];
     }
-    // The databases of a node can have different sources, so the incoming arrows divide its upper edge.
+    // The databases of a node can have different sources, so several arrows can share the node's upper edge.
     const incoming = links.filter((other) => other.to === link.to);
-    const widthPerArrow = (startOffsetX + half.x - 10) / incoming.length;
-    const tip = { x: to.x - half.x + 10 + incoming.indexOf(link) * widthPerArrow, y: to.y - half.y };
+    const widthPerArrow = (startOffsetX + halfNode.x - 10) / incoming.length;
+    const tip = { x: to.x - halfNode.x + 10 + incoming.indexOf(link) * widthPerArrow, y: to.y - halfNode.y };
     const label = {
       x: tip.x + 6,
       y: tip.y - labelClearance - arrowLabelSpace / 2 + 2,
@@ -88,23 +92,24 @@ export function routeReplicationArrows<Link extends ReplicationEnds>(
     if (from === undefined)
       return [{ link, points: [{ x: tip.x, y: tip.y - labelClearance - arrowLabelHeightPx }, tip], label }];
     // The arrow runs up from the source to its lane, along the lane, and then down into the replica.
-    const start = { x: from.x + startOffsetX, y: from.y - half.y };
-    const y = Math.min(start.y, tip.y) - labelClearance - arrowLabelSpace - (lanes.get(link.from ?? '') ?? 0) * laneGap;
-    return [{ link, points: [start, { x: start.x, y }, { x: tip.x, y }, tip], label }];
+    const start = { x: from.x + startOffsetX, y: from.y - halfNode.y };
+    const lane = lanes.get(link.from ?? '') ?? 0;
+    const laneY = Math.min(start.y, tip.y) - labelClearance - arrowLabelSpace - lane * laneGap;
+    return [{ link, points: [start, { x: start.x, y: laneY }, { x: tip.x, y: laneY }, tip], label }];
   });
 }
 
-/** Returns the SVG paths of an arrow's line and head. @param size the size of the head in world units */
+/** Returns the SVG paths of an arrow's line and head. @param headSize in world units */
 export function buildArrowPaths(
   { points, label }: ReplicationArrow<unknown>,
-  size: number,
+  headSize: number,
 ): { line: string; head: string } {
   const { x, y } = points.at(-1) ?? { x: 0, y: 0 };
-  // An arrow with a label `across` it points right. Any other arrow points down.
-  const [dx, dy] = label.is === 'across' ? [size, 0] : [0, size];
-  const end = { x: x - dx, y: y - dy };
+  const pointsRight = label.is === 'across';
+  const [dx, dy] = pointsRight ? [headSize, 0] : [0, headSize];
+  const headBase = { x: x - dx, y: y - dy };
   return {
-    line: `M${[...points.slice(0, -1), end].map((at) => `${at.x} ${at.y}`).join('L')}`,
-    head: `M${x} ${y}L${end.x - dy / 2} ${end.y - dx / 2}L${end.x + dy / 2} ${end.y + dx / 2}Z`,
+    line: `M${[...points.slice(0, -1), headBase].map((point) => `${point.x} ${point.y}`).join('L')}`,
+    head: `M${x} ${y}L${headBase.x - dy / 2} ${headBase.y - dx / 2}L${headBase.x + dy / 2} ${headBase.y + dx / 2}Z`,
   };
 }

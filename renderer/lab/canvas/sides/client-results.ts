@@ -2,7 +2,7 @@ import type { WritingClient } from '../../../../shared/model/writing.ts';
 import type { ClientAbility, SideForecast } from '../../../../shared/verdict/side-forecast.ts';
 import { sideWords as words } from './words.ts';
 
-const readMarks = { current: 'ok', stale: 'warn', failed: 'danger' } as const;
+const marksByReadOutcome = { current: 'ok', stale: 'warn', failed: 'danger' } as const;
 
 /**
  * Converts the results of the Keep writing client on one side of a partition into the write and read status that the
@@ -10,11 +10,19 @@ const readMarks = { current: 'ok', stale: 'warn', failed: 'danger' } as const;
  */
 export function describeClientResults(client: WritingClient): Omit<SideForecast, 'has'> | null {
   if (client.writes === null) return null;
-  const counts = words.counts(client.acknowledged, client.failed);
-  let writes: ClientAbility = { mark: 'ok', text: words.canWrite, why: counts };
-  if (client.writes === 'failed') writes = { mark: 'danger', text: words.cannotWrite, why: client.error ?? counts };
-  else if ((client.atRisk ?? 0) > 0) writes = { mark: 'warn', text: words.atRisk, why: counts };
-  if (client.reads === null) return { writes, reads: { mark: 'todo', text: words.noRead, why: '' } };
-  const why = client.reads === 'failed' ? (client.readError ?? '') : '';
-  return { writes, reads: { mark: readMarks[client.reads], text: words.reads[client.reads], why } };
+  return { writes: describeWrites(client), reads: describeReads(client) };
+}
+
+function describeWrites(client: WritingClient): ClientAbility {
+  const countsText = words.counts(client.acknowledged, client.failed);
+  if (client.writes === 'failed') return { mark: 'danger', text: words.cannotWrite, why: client.error ?? countsText };
+  const hasWritesAtRisk = (client.atRisk ?? 0) > 0;
+  if (hasWritesAtRisk) return { mark: 'warn', text: words.atRisk, why: countsText };
+  return { mark: 'ok', text: words.canWrite, why: countsText };
+}
+
+function describeReads({ reads: outcome, readError }: WritingClient): ClientAbility {
+  if (outcome === null) return { mark: 'todo', text: words.noRead, why: '' };
+  const why = outcome === 'failed' ? (readError ?? '') : '';
+  return { mark: marksByReadOutcome[outcome], text: words.reads[outcome], why };
 }

@@ -13,11 +13,11 @@ import {
 } from './viewports.ts';
 
 /**
- * The zooms below which the diagram stops drawing the names of its boxes (switches and routers), and their rows of
+ * The smallest zooms at which the diagram still draws the names of its boxes (switches and routers), and their rows of
  * ports.
  */
-const minZoom = { names: 0.3, rows: 0.58 };
-/** The margins that keep the picture clear of the controls, in CSS pixels. */
+const minZoomToDraw = { names: 0.3, rows: 0.58 };
+/** The margins that keep the diagram clear of the controls, in CSS pixels. */
 const margin = { top: 44, bottom: 48, side: 16 };
 
 /**
@@ -38,8 +38,7 @@ export class DiagramCamera {
   #previousLayout: DiagramLayout | null = null;
 
   /**
-   * @param getFraming returns the layout, and the heights in CSS pixels that are covered `above` and `below` in
-   *   addition to the margins
+   * @param getFraming returns the layout, and the heights that panels cover in addition to the margins
    * @param setFlowViewport passes a viewport to xyflow. Binding `viewport` is not enough: @xyflow/svelte 1.7.0 draws
    *   the bound value, but starts the next drag from the last value set through this function
    */
@@ -85,33 +84,31 @@ export class DiagramCamera {
     this.#previousLayout = layout;
     untrack(() => {
       if (!this.isPositionedByUser) {
-        const zoom = Math.max(minZoom.names, getFittingZoom(diagramBounds, freeArea));
-        this.#show(getCentredViewport(diagramBounds, freeArea, zoom));
+        const zoom = Math.max(minZoomToDraw.names, getFittingZoom(diagramBounds, freeArea));
+        this.#setViewport(getCentredViewport(diagramBounds, freeArea, zoom));
       } else if (previousLayout !== null && previousLayout !== layout)
-        this.#show(getAnchoredViewport(this.viewport, freeArea, previousLayout, layout));
+        this.#setViewport(getAnchoredViewport(this.viewport, freeArea, previousLayout, layout));
     });
   };
 
   /** Shows the whole diagram, however small that makes it. */
   fit(): void {
     const zoom = getFittingZoom(this.#diagramBounds, this.#freeArea);
-    // Automatic fitting stops at `minZoom.names`. If the whole diagram needs a smaller zoom, count this as the user's
-    // position, so that `follow` does not zoom in again.
-    this.isPositionedByUser = zoom < minZoom.names;
-    this.#show(getCentredViewport(this.#diagramBounds, this.#freeArea, zoom));
+    // Automatic fitting never zooms out so far that names disappear. If the whole diagram needs that, count this as the
+    // user's position, so that automatic fitting does not zoom in again.
+    this.isPositionedByUser = zoom < minZoomToDraw.names;
+    this.#setViewport(getCentredViewport(this.#diagramBounds, this.#freeArea, zoom));
   }
 
   /** Zooms around the centre of the free area, within the zoom limits. */
   zoomBy(factor: number): void {
     const zoom = Math.min(diagramZoomRange.most, Math.max(diagramZoomRange.least, this.viewport.zoom * factor));
-    this.#showAsUserPosition(
-      getCentredViewport(screenToWorldRect(this.#freeArea, this.viewport), this.#freeArea, zoom),
-    );
+    this.#setViewportAsUser(getCentredViewport(screenToWorldRect(this.#freeArea, this.viewport), this.#freeArea, zoom));
   }
 
   /** Pans by a distance in CSS pixels. */
   panBy(x: number, y: number): void {
-    this.#showAsUserPosition({ ...this.viewport, x: this.viewport.x + x, y: this.viewport.y + y });
+    this.#setViewportAsUser({ ...this.viewport, x: this.viewport.x + x, y: this.viewport.y + y });
   }
 
   /**
@@ -119,9 +116,9 @@ export class DiagramCamera {
    * @param needsRows whether to zoom in too, if the rows of ports are not drawn
    */
   reveal(rect: DiagramRect, needsRows: boolean): void {
-    const zoom = needsRows && this.viewport.zoom < minZoom.rows ? 1 : this.viewport.zoom;
+    const zoom = needsRows && this.viewport.zoom < minZoomToDraw.rows ? 1 : this.viewport.zoom;
     if (zoom === this.viewport.zoom && isWithinRect(rect, screenToWorldRect(this.#freeArea, this.viewport))) return;
-    this.#showAsUserPosition(getCentredViewport({ ...getRectCentre(rect), width: 0, height: 0 }, this.#freeArea, zoom));
+    this.#setViewportAsUser(getCentredViewport({ ...getRectCentre(rect), width: 0, height: 0 }, this.#freeArea, zoom));
   }
 
   /**
@@ -130,17 +127,17 @@ export class DiagramCamera {
    */
   frame(rect: DiagramRect): void {
     const zoom = getFittingZoom(rect, this.#freeArea);
-    const isReadable = this.viewport.zoom >= Math.min(zoom, minZoom.rows);
+    const isReadable = this.viewport.zoom >= Math.min(zoom, minZoomToDraw.rows);
     if (!isReadable || !isWithinRect(rect, screenToWorldRect(this.#freeArea, this.viewport)))
-      this.#showAsUserPosition(getCentredViewport(rect, this.#freeArea, zoom));
+      this.#setViewportAsUser(getCentredViewport(rect, this.#freeArea, zoom));
   }
 
-  #showAsUserPosition(viewport: Viewport): void {
+  #setViewportAsUser(viewport: Viewport): void {
     this.isPositionedByUser = true;
-    this.#show(viewport);
+    this.#setViewport(viewport);
   }
 
-  #show(viewport: Viewport): void {
+  #setViewport(viewport: Viewport): void {
     this.viewport = viewport;
     this.setFlowViewport(viewport);
   }

@@ -32,7 +32,7 @@ function printTable(rows: readonly (readonly string[])[]): void {
 }
 
 /** The table columns for each kind of object: the heading, and the field that the column shows. */
-const columns: { readonly [K in keyof Inventory]: readonly (readonly [string, string])[] } = {
+const columnsByKind: { readonly [K in keyof Inventory]: readonly (readonly [string, string])[] } = {
   hosts: [
     ['HOST', 'name'],
     ['ADDRESS', 'address'],
@@ -59,14 +59,14 @@ const columns: { readonly [K in keyof Inventory]: readonly (readonly [string, st
   ],
 };
 
-const isInventoryKind = (word: string): word is keyof Inventory => Object.hasOwn(columns, word);
+const isInventoryKind = (word: string): word is keyof Inventory => Object.hasOwn(columnsByKind, word);
 
 async function printObjects(kind: keyof Inventory): Promise<void> {
   const inventory = await withDatabase(readDatabaseLogin(), readInventory);
   const rows = inventory[kind] as unknown as readonly Record<string, unknown>[];
   printTable([
-    columns[kind].map(([title]) => title),
-    ...rows.map((row) => columns[kind].map(([, key]) => String(row[key]))),
+    columnsByKind[kind].map(([title]) => title),
+    ...rows.map((row) => columnsByKind[kind].map(([, key]) => String(row[key]))),
   ]);
 }
 
@@ -76,10 +76,7 @@ const readToken = (): Promise<string> =>
     return rows[0]?.token ?? '';
   });
 
-/**
- * Sends a request to this host's agent, and prints which hosts it passed through. A successful response lists them in
- * `by`, starting with this host.
- */
+/** Sends a request to this host's agent, and prints which hosts it passed through. */
 async function requestChange(method: string, path: string, body: unknown): Promise<void> {
   const text = body === undefined ? '' : JSON.stringify(body);
   const headers = { authorization: `Token ${await readToken()}`, 'content-length': Buffer.byteLength(text) };
@@ -87,9 +84,9 @@ async function requestChange(method: string, path: string, body: unknown): Promi
     const outgoing = request(
       { host: '127.0.0.1', port: 8080, method, path: `/openattic/api/${path}`, headers },
       (response) => {
-        let received = '';
-        response.setEncoding('utf8').on('data', (piece: string) => (received += piece));
-        response.on('end', () => resolve(JSON.parse(received) as object));
+        let responseText = '';
+        response.setEncoding('utf8').on('data', (piece: string) => (responseText += piece));
+        response.on('end', () => resolve(JSON.parse(responseText) as object));
       },
     );
     outgoing.on('error', ({ message }) =>
@@ -97,8 +94,9 @@ async function requestChange(method: string, path: string, body: unknown): Promi
     );
     outgoing.end(text);
   });
-  if (result.by === undefined) throw new OpenAtticError(409, result.error ?? 'no answer', result.hint ?? null);
-  const [firstHost = '', ...laterHosts] = result.by;
+  const { by: hostsPassed } = result;
+  if (hostsPassed === undefined) throw new OpenAtticError(409, result.error ?? 'no answer', result.hint ?? null);
+  const [firstHost = '', ...laterHosts] = hostsPassed;
   print(
     laterHosts.length === 0
       ? `Done by ${firstHost}`
@@ -107,37 +105,37 @@ async function requestChange(method: string, path: string, body: unknown): Promi
 }
 
 /** Runs one of the command lines in `usage`. Any other line fails with the usage as its message. */
-async function run([verb = '', action, ...rest]: readonly string[]): Promise<void> {
-  if (verb === 'install' && action === undefined) return installHost(print);
-  if (verb === 'token') return print(await readToken());
-  if (verb === 'status') {
+async function runCommandLine([subcommand = '', action, ...operands]: readonly string[]): Promise<void> {
+  if (subcommand === 'install' && action === undefined) return installHost(print);
+  if (subcommand === 'token') return print(await readToken());
+  if (subcommand === 'status') {
     const login = readDatabaseLogin();
     print(`${readFullHostName()}, version ${readOpenAtticVersion()}, database on ${login.host}`);
     const inventory = await withDatabase(login, readInventory);
-    // E.g. `2 hosts` or `1 pool`. A kind is a plural, whose last letter is dropped for a count of one.
+    // E.g. `2 hosts` or `1 pool`: the kinds are plurals.
     const counts = Object.entries(inventory).map(([kind, objects]: readonly [string, readonly unknown[]]) =>
       objects.length === 1 ? `1 ${kind.slice(0, -1)}` : `${objects.length} ${kind}`,
     );
     return print(counts.join(', '));
   }
-  if (isInventoryKind(verb) && action === undefined) return printObjects(verb);
-  const [name = '', megs, owner] = rest;
-  if (verb === 'hosts' && action === 'delete' && rest.length === 1)
+  if (isInventoryKind(subcommand) && action === undefined) return printObjects(subcommand);
+  const [name = '', megs, parentName] = operands;
+  if (subcommand === 'hosts' && action === 'delete' && operands.length === 1)
     return withDatabase(readDatabaseLogin(), (session) => removeHost(session, name)).then(() =>
       print(`Removed ${name}`),
     );
-  if (verb === 'pools' || verb === 'volumes') {
+  if (subcommand === 'pools' || subcommand === 'volumes') {
     // A pool belongs to a host, and a volume to a pool.
-    const ownerKey = verb === 'pools' ? 'host' : 'pool';
-    if (action === 'create' && rest.length === 3)
-      return requestChange('POST', verb, { name, megs: Number(megs), [ownerKey]: owner });
-    if (action === 'delete' && rest.length === 1)
-      return requestChange('DELETE', `${verb}/${encodeURIComponent(name)}`, undefined);
+    const parentKey = subcommand === 'pools' ? 'host' : 'pool';
+    if (action === 'create' && operands.length === 3)
+      return requestChange('POST', subcommand, { name, megs: Number(megs), [parentKey]: parentName });
+    if (action === 'delete' && operands.length === 1)
+      return requestChange('DELETE', `${subcommand}/${encodeURIComponent(name)}`, undefined);
   }
   throw new OpenAtticError(400, usage);
 }
 
-run(process.argv.slice(2)).catch((error: unknown) => {
+runCommandLine(process.argv.slice(2)).catch((error: unknown) => {
   const lines = error instanceof OpenAtticError ? [error.message, error.hint ?? ''] : [String(error)];
   process.stderr.write(`${lines.filter((line) => line !== '').join('\n')}\n`);
   process.exitCode = 2;

@@ -36,10 +36,7 @@ export const experimentShape = section(
   { synonyms: { title: 'experiment', name: 'experiment' } },
 );
 
-/**
- * A parsed experiment, as far as it could be read, and its validation errors (`errors`). It can only run if there are
- * none.
- */
+/** A parsed experiment, as far as it could be read, and its validation errors. It can only run if there are none. */
 export interface ExperimentFile {
   readonly experiment: Experiment;
   readonly errors: readonly ValidationError[];
@@ -50,11 +47,11 @@ export function isExperimentFile(text: string, name: string): boolean {
   if (/\.experiment\.(?:ya?ml|json)$/i.test(name)) return true;
   // Avoids parsing a text that has none of the keys, such as `steps:` in YAML or `"steps":` in JSON.
   if (!/\b(?:experiment|steps|seed)["']? ?:/.test(text)) return false;
-  // `map` is the top-level mapping, or null if the YAML is invalid. In that case, a key is recognised at the start of a
-  // line. Only lab files have the key `recipe`.
-  const { map } = new YamlText(text);
-  const hasKey = (key: string) => map?.has(key) ?? new RegExp(`^${key} ?:`, 'm').test(text);
-  return !hasKey('recipe') && ['experiment', 'steps', 'seed'].some(hasKey);
+  // If the YAML is invalid, `topLevelMap` is null, and a key is recognised at the start of a line.
+  const { map: topLevelMap } = new YamlText(text);
+  const hasKey = (key: string) => topLevelMap?.has(key) ?? new RegExp(`^${key} ?:`, 'm').test(text);
+  const isLabFile = hasKey('recipe');
+  return !isLabFile && ['experiment', 'steps', 'seed'].some(hasKey);
 }
 
 const emptyExperiment: Experiment = { title: '', description: '', schedule: { steps: [] } };
@@ -68,7 +65,7 @@ export function readExperiment(text: string): ExperimentFile {
   if (yaml.map?.has('recipe') === true) {
     const wrongKindError = createValidationError(
       yaml.getPosition(null),
-      '',
+      /* field */ '',
       'This is a lab file, not an experiment.',
       'Deploy it instead.',
     );
@@ -80,7 +77,7 @@ export function readExperiment(text: string): ExperimentFile {
       ? emptyExperiment
       : { title: value.experiment, description: value.description, schedule: readSchedule(value, findings) };
   // Clears each error's key path (`field`), so that JSON output identifies the error by its line alone.
-  return { experiment, errors: findings.errors.map((one) => ({ ...one, field: '' })) };
+  return { experiment, errors: findings.errors.map((error) => ({ ...error, field: '' })) };
 }
 
 /**
@@ -98,7 +95,7 @@ function readSchedule(
   }
   for (const key of ['seed', 'faults'] as const)
     if (values[key] !== null) findings.refuse([key], [`\`${key}\` cannot be used with \`steps\`.`]);
-  const steps = values.steps.slice(0, scheduleLimits.steps).filter((one) => one !== null);
+  const steps = values.steps.slice(0, scheduleLimits.steps).filter((step) => step !== null);
   if (sumWaitsMs(steps) > scheduleLimits.waits)
     findings.refuse(['steps'], [`The waits add up to more than ${maxWaitMinutes} minutes.`]);
   return { steps };

@@ -42,7 +42,7 @@ export const excludeTablesAction = nodeAction({
     ],
   },
   check: (request) => void parseTables(request),
-  plan,
+  plan: planExclusion,
 });
 
 /**
@@ -50,13 +50,14 @@ export const excludeTablesAction = nodeAction({
  * row is written on the active server, and the demo table is listed on both servers. If the demo table is not excluded,
  * the demo row of an earlier run is removed instead.
  */
-function plan(request: NodeActionRequest): readonly Step[] {
+function planExclusion(request: NodeActionRequest): readonly Step[] {
   const { node } = request;
   const northboundOnly = activeBackupDatabases.filter(({ id }) => id === 'nb');
   const [database] = northboundOnly;
   if (database === undefined) return [];
   const view = requireRespondingServers(request, node, northboundOnly);
-  if (findReplica(findOvnDatabaseView(view, database), node)?.leads === true) {
+  const isActive = findReplica(findOvnDatabaseView(view, database), node)?.leads === true;
+  if (isActive) {
     throw new LabError('input/invalid', `${node} is active, so it does not replicate.`, {
       field: 'node',
       fix: 'Choose a backup.',
@@ -66,6 +67,7 @@ function plan(request: NodeActionRequest): readonly Step[] {
   const [activeNode] = listActiveNodes(view, database);
   const excludesDemoTable = tables.includes(`OVN_Northbound:${demoTable}`);
   const showsEffect = excludesDemoTable && request.settings['show'] === true && activeNode !== undefined;
+  const removesEarlierDemoRow = !excludesDemoTable && activeNode !== undefined;
   const listArgv = ['ovn-nbctl', '--no-leader-only', '--columns=name,addresses', 'list', demoTable];
   const demoRowName = `shown_on_${node.replace('-', '_')}`;
   return [
@@ -102,13 +104,13 @@ function plan(request: NodeActionRequest): readonly Step[] {
       },
       script: [ovsdbServerCommand(node, database, 'get-sync-exclude-tables')],
     },
-    ...(excludesDemoTable || activeNode === undefined
-      ? []
-      : [
+    ...(removesEarlierDemoRow
+      ? [
           commandsStep('tidy', `Remove the ${demoTable} from the earlier flow`, [
             [on(activeNode, 'ovn-nbctl', '--if-exists', 'destroy', demoTable, demoRowName)],
           ]),
-        ]),
+        ]
+      : []),
     ...(showsEffect
       ? [commandsStep('compare', `List ${demoTable} on both`, [[on(activeNode, ...listArgv), on(node, ...listArgv)]])]
       : []),

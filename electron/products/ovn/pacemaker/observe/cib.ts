@@ -9,8 +9,8 @@ export interface PacemakerConstraint {
   /** The constraint as text, e.g. `promote ovndb_servers-master then start VirtualIP`. */
   readonly text: string;
   /**
-   * `afterPromotion` if its second resource waits until the first is promoted. `colocated` if the first is kept with
-   * the second.
+   * How the two `resources` relate. `afterPromotion`: the second waits until the first is promoted. `colocated`: the
+   * first runs on the same node as the second.
    */
   readonly relation?: 'afterPromotion' | 'colocated';
   /**
@@ -28,11 +28,12 @@ export interface PacemakerConstraint {
 /** The configuration of a resource. */
 export interface ConfiguredResource {
   readonly id: string;
+  /** The id of the clone that runs the resource on several nodes, or null if there is none. */
   readonly clone: string | null;
   /** The resource agent, e.g. `ovn:ovndb-servers`. */
   readonly agent: string;
   readonly parameters: Readonly<Record<string, string>>;
-  /** Where `notify` is set. It only has an effect on the clone. */
+  /** The element on which the meta attribute `notify` is true. It only has an effect on the clone. */
   readonly notify: 'clone' | 'primitive' | 'none';
 }
 
@@ -61,18 +62,17 @@ export function parseCib(text: string): Cib {
     ),
     resources: xmlDescendants(resources, 'primitive').map((primitive) => {
       const clone = primitive.parentNode?.nodeName === 'clone' ? (primitive.parentNode as Element) : null;
-      const notifies = (element: Element | null) =>
+      const hasNotifyEnabled = (element: Element | null) =>
         xmlChildren(element, 'meta_attributes')
           .flatMap(listNameValuePairs)
           .some(([name, value]) => name === 'notify' && isTrueValue(value));
-      // The value of `notify` if the clone does not set it.
-      const notifyOutsideClone = notifies(primitive) ? 'primitive' : 'none';
+      const notifyIfNotOnClone = hasNotifyEnabled(primitive) ? 'primitive' : 'none';
       return {
         id: xmlAttribute(primitive, 'id'),
         clone: clone === null ? null : xmlAttribute(clone, 'id'),
         agent: `${xmlAttribute(primitive, 'provider')}:${xmlAttribute(primitive, 'type')}`,
         parameters: Object.fromEntries(xmlChildren(primitive, 'instance_attributes').flatMap(listNameValuePairs)),
-        notify: notifies(clone) ? 'clone' : notifyOutsideClone,
+        notify: hasNotifyEnabled(clone) ? 'clone' : notifyIfNotOnClone,
       };
     }),
     constraints: Array.from(xmlChild(configuration, 'constraints')?.childNodes ?? [])
@@ -85,8 +85,8 @@ const listNameValuePairs = (set: Element): readonly (readonly [string, string])[
   xmlChildren(set, 'nvpair').map((pair) => [xmlAttribute(pair, 'name'), xmlAttribute(pair, 'value')] as const);
 
 /**
- * Lists the resources that hold the virtual IP address which the clients of `resource` use. There are none behind a
- * load balancer.
+ * Lists the resources that hold the virtual IP address which the clients of `resource` use. The list is empty if the
+ * clients use a load balancer instead.
  */
 export function listAddressResources({ resources }: Cib, resource: string): readonly string[] {
   const ip = resources.find(({ id }) => id === resource)?.parameters['master_ip'];
@@ -103,13 +103,17 @@ export function parseCibConstraint(element: Element): PacemakerConstraint {
   const getAttribute = (name: string) => xmlAttribute(element, name);
   const id = getAttribute('id');
   const leftByMove = /^cli-(prefer|ban)-/.test(id);
-  const formatRolePrefix = (name: string) =>
-    getAttribute(name) === '' || getAttribute(name) === 'Started' ? '' : `${getAttribute(name)} `;
+  const formatRolePrefix = (attributeName: string) => {
+    const role = getAttribute(attributeName);
+    const isDefaultRole = role === '' || role === 'Started';
+    return isDefaultRole ? '' : `${role} `;
+  };
   switch (element.tagName) {
     case 'rsc_order': {
       const firstAction = getAttribute('first-action') || 'start';
-      // Pacemaker uses the first action if the second is missing.
-      const text = `${firstAction} ${getAttribute('first')} then ${getAttribute('then-action') || firstAction} ${getAttribute('then')}`;
+      // `then-action` defaults to `first-action`.
+      const thenAction = getAttribute('then-action') || firstAction;
+      const text = `${firstAction} ${getAttribute('first')} then ${thenAction} ${getAttribute('then')}`;
       return {
         id,
         resources: [getAttribute('first'), getAttribute('then')],
@@ -119,7 +123,9 @@ export function parseCibConstraint(element: Element): PacemakerConstraint {
       };
     }
     case 'rsc_colocation': {
-      const text = `${formatRolePrefix('rsc-role')}${getAttribute('rsc')} with ${formatRolePrefix('with-rsc-role')}${getAttribute('with-rsc')} (score ${getAttribute('score')})`;
+      const dependent = `${formatRolePrefix('rsc-role')}${getAttribute('rsc')}`;
+      const target = `${formatRolePrefix('with-rsc-role')}${getAttribute('with-rsc')}`;
+      const text = `${dependent} with ${target} (score ${getAttribute('score')})`;
       return {
         id,
         resources: [getAttribute('rsc'), getAttribute('with-rsc')],
@@ -150,18 +156,21 @@ export function parseCibConstraint(element: Element): PacemakerConstraint {
 }
 
 /** The score that `INFINITY` stands for (Pacemaker Explained, "Infinity Math"). */
-const infinity = 1_000_000;
+const infiniteScore = 1_000_000;
 
 /**
  * Parses the score of a location constraint, and the nodes to which it applies.
  * @param node the node that the constraint names, or an empty string if it has a rule instead
- * @param text the score as written
  */
-function parseLocation(node: string, text: string, rule: Element | null): NonNullable<PacemakerConstraint['location']> {
+function parseLocation(
+  node: string,
+  scoreText: string,
+  rule: Element | null,
+): NonNullable<PacemakerConstraint['location']> {
   // A score can also be the name of an attribute, which could have any value. It counts as infinite.
-  const nonNumericScore = text === '-INFINITY' ? -infinity : infinity;
-  const score = /^[+-]?\d+$/.test(text) ? Number(text) : nonNumericScore;
-  if (node !== '') return { score, appliesTo: (one) => one === node };
+  const nonNumericScore = scoreText === '-INFINITY' ? -infiniteScore : infiniteScore;
+  const score = /^[+-]?\d+$/.test(scoreText) ? Number(scoreText) : nonNumericScore;
+  if (node !== '') return { score, appliesTo: (name) => name === node };
   // The only rule that is understood is a single comparison of the node's name, e.g. `#uname eq node-2`.
   const [expression, secondExpression] = xmlChildren(rule, 'expression');
   if (expression === undefined || secondExpression !== undefined || xmlAttribute(expression, 'attribute') !== '#uname')

@@ -1,15 +1,15 @@
 import type { DatabaseView } from '../../../../../shared/model/database.ts';
 
-/**
- * The role that a database server reports itself, to compare it with the one that Pacemaker lists: `active`, or
- * `backup` and what it replicates.
- */
+/** The role that a database server reports for itself, to be compared with the role that Pacemaker lists. */
 export interface SelfReportedRole {
   readonly database: string;
   readonly short: string;
   readonly node: string;
   readonly state: 'active' | 'backup';
-  /** The line of `sync-status` about its source. Null for an active server. */
+  /**
+   * The line in the output of `sync-status` that names the server from which a backup replicates. Null for an active
+   * server.
+   */
   readonly line: string | null;
 }
 

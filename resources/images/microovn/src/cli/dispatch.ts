@@ -23,11 +23,11 @@ export async function dispatch(
     const isRootCommand = path.length === 1;
     if (command.commands !== undefined && isRootCommand) {
       const unknownWord = findFirstPositional(rest, path);
-      if (unknownWord !== undefined) return reportUnknown(unknownWord, root, environment);
+      if (unknownWord !== undefined) return reportUnknownCommand(unknownWord, root, environment);
     }
     const isTopLevelHelp = command.name === 'help' && path.length === 2;
     if (isTopLevelHelp) return printHelpTopic(root, rest, environment);
-    await execute(path, rest, environment);
+    await executeCommand(path, rest, environment);
     return 0;
   } catch (thrown) {
     if (!(thrown instanceof CommandError)) throw thrown;
@@ -37,8 +37,8 @@ export async function dispatch(
 }
 
 /**
- * Descends through the subcommands named in the arguments. Returns the command's `path` (the root command, then each
- * subcommand), and in `rest` the arguments without the subcommands' names.
+ * Descends through the subcommands named in the arguments, and removes their names from the arguments. The returned
+ * `path` has the root command, then each subcommand.
  */
 function findCommand(path: CommandPath, argv: readonly string[]): { path: CommandPath; rest: readonly string[] } {
   const command = path.at(-1) ?? path[0];
@@ -46,8 +46,8 @@ function findCommand(path: CommandPath, argv: readonly string[]): { path: Comman
   if (index === undefined) return { path, rest: argv };
   const subcommand = command.commands?.find((candidate) => candidate.name === argv[index]);
   if (subcommand === undefined) return { path, rest: argv };
-  const remainingArgv = argv.filter((_, position) => position !== index);
-  return findCommand([...path, subcommand], remainingArgv);
+  const argvWithoutName = argv.filter((_, position) => position !== index);
+  return findCommand([...path, subcommand], argvWithoutName);
 }
 
 function listFlags(command: MicroOvnCommand) {
@@ -60,7 +60,7 @@ function findFirstPositional(argv: readonly string[], path: CommandPath): string
   return index === undefined ? undefined : argv[index];
 }
 
-function reportUnknown(word: string, root: MicroOvnCommand, environment: CommandEnvironment): number {
+function reportUnknownCommand(word: string, root: MicroOvnCommand, environment: CommandEnvironment): number {
   const suggestions = formatCobraSuggestions(
     word,
     (root.commands ?? []).map(({ name }) => name),
@@ -89,14 +89,19 @@ function printHelpTopic(root: MicroOvnCommand, argv: readonly string[], environm
  * Parses the flags of the last command in `path` and checks its arguments. Then prints its help, version or usage, or
  * runs it.
  */
-async function execute(path: CommandPath, argv: readonly string[], environment: CommandEnvironment): Promise<void> {
+async function executeCommand(
+  path: CommandPath,
+  argv: readonly string[],
+  environment: CommandEnvironment,
+): Promise<void> {
   const command = path.at(-1) ?? path[0];
-  // A `raw` command accepts any arguments, even `--help`, so none are parsed.
+  // A command that skips flag parsing accepts any arguments, even `--help`.
   const { positional, flags } = parseFlags(command.raw ? [] : argv, listFlags(command));
   if (flags.bool('help') || command.run === undefined) return environment.out(formatCobraHelp(path));
   const problem = command.args?.(positional, formatCommandPath(path)) ?? null;
   if (problem !== null) throw new CommandError(problem);
   if (command.version !== undefined && flags.bool('version')) return command.version(environment);
+  // Instead of a function, `run` can name the text to print.
   if (command.run === 'help') return environment.out(formatCobraHelp(path));
   if (command.run === 'usage') return environment.err(formatCobraUsage(path));
   const trace = flags.bool('debug') ? (line: string) => environment.err(`${line}\n`) : undefined;

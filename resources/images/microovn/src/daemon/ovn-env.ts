@@ -7,14 +7,14 @@ export interface OvnEnvironment {
    * those in the setting `ovn.central-ips`.
    */
   readonly centrals: readonly string[];
-  /** Address of this member, without port. */
+  /** The address of this member, without port. */
   readonly local: string;
 }
 
 export const NB_PORT = 6641;
 export const SB_PORT = 6642;
 
-/** `ssl:IP:PORT[,…]` with every member that has `central`. Empty if there is none. */
+/** Formats the centrals as `ssl:IP:PORT[,…]`. Empty if there are none. */
 export function buildOvsdbRemotes(centrals: readonly string[], port: number): string {
   return centrals.map((address) => `ssl:${bracketIpv6(address)}:${port}`).join(',');
 }
@@ -29,17 +29,13 @@ export function bareAddress(address: string): string {
   return address.slice(0, address.lastIndexOf(':')).replace(/^\[|\]$/g, '');
 }
 
-/**
- * Contents of `data/env/ovn.env`: a comment, then `OVN_INITIAL_NB`, `OVN_INITIAL_SB`, `OVN_NB_CONNECT`,
- * `OVN_SB_CONNECT` and `OVN_LOCAL_IP`. MicroOVN's wrappers for the OVN programs read it.
- */
+/** Returns the contents of `data/env/ovn.env`, which MicroOVN's wrappers for the OVN programs read. */
 export function ovnEnvironmentFile({ centrals, local }: OvnEnvironment): string {
-  // The existing server that a new database server joins. This is the member's own address only if there is no other
-  // server.
-  const initial = centrals.find((address) => address !== local) ?? centrals[0] ?? '';
+  // A new database server joins another one if there is any, and otherwise its own address.
+  const serverToJoin = centrals.find((address) => address !== local) ?? centrals[0] ?? '';
   const values = {
-    OVN_INITIAL_NB: initial,
-    OVN_INITIAL_SB: initial,
+    OVN_INITIAL_NB: serverToJoin,
+    OVN_INITIAL_SB: serverToJoin,
     OVN_NB_CONNECT: buildOvsdbRemotes(centrals, NB_PORT),
     OVN_SB_CONNECT: buildOvsdbRemotes(centrals, SB_PORT),
     OVN_LOCAL_IP: local,
@@ -49,7 +45,7 @@ export function ovnEnvironmentFile({ centrals, local }: OvnEnvironment): string 
 }
 
 /**
- * Checks a value of `ovn.central-ips`. Returns MicroOVN's error message, or `null`.
+ * Checks a value of `ovn.central-ips`. Returns MicroOVN's error message, or `null` if the value is valid.
  * @param isAddress whether a text is an IPv4 or IPv6 address without port
  */
 export function findCentralAddressesProblem(value: string, isAddress: (text: string) => boolean): string | null {
