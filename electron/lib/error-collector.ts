@@ -4,16 +4,17 @@ import { LabError, toWireError, type WireError } from '../../shared/errors.ts';
  * Collects the errors of checks that do not depend on each other, so that a form can mark all invalid values at once:
  * ```ts
  * const errors = new ErrorCollector();
- * const request = { nodes: errors.of(() => readNodes(input), 0), memory: errors.of(() => readMemory(input), 0) };
- * errors.end();
+ * const nodes = errors.attempt(() => readNodes(input), 0);
+ * const memory = errors.attempt(() => readMemory(input), 0);
+ * errors.throwIfAny();
  * ```
  */
 export class ErrorCollector {
   #error: LabError | null = null;
 
   /**
-   * Runs a check, and returns its value. If it fails, collects the error and returns `fallback`, which is never used
-   * because {@link throwIfAny} throws.
+   * Runs a check, and returns its value. If it fails, collects the error and returns `fallback`, a placeholder that
+   * lets the caller continue until {@link throwIfAny}.
    */
   attempt<T>(check: () => T, fallback: T): T {
     try {
@@ -47,17 +48,18 @@ export function flattenErrors(error: LabError): readonly [WireError, ...WireErro
 }
 
 /**
- * Returns the first error, with the errors of the second added to its `others`. An error is dropped if its field
- * already has one. An error with a position in a text is only dropped if position and message are the same too.
+ * Returns the first error, with the errors of the second added to its `others`, except duplicates. Errors are
+ * duplicates if they are about the same field. If they have a position in a text, position and message must be the same
+ * too.
  */
 export function joinErrors(first: LabError, second: LabError): LabError {
   const [firstError, ...others] = flattenErrors(first);
-  const getLocationKey = ({ field, at, message }: WireError) =>
-    at === undefined ? field : `${field} ${at.line}:${at.column} ${message}`;
-  const knownLocations = new Set([firstError, ...others].map(getLocationKey));
-  const added = flattenErrors(second).filter((error) => !knownLocations.has(getLocationKey(error)));
-  if (added.length === 0) return first;
-  return new LabError(first.code, first.message, { ...firstError, cause: first, others: [...others, ...added] });
+  const getDuplicateKey = ({ field, at: position, message }: WireError) =>
+    position === undefined ? field : `${field} ${position.line}:${position.column} ${message}`;
+  const knownKeys = new Set([firstError, ...others].map(getDuplicateKey));
+  const newErrors = flattenErrors(second).filter((error) => !knownKeys.has(getDuplicateKey(error)));
+  if (newErrors.length === 0) return first;
+  return new LabError(first.code, first.message, { ...firstError, cause: first, others: [...others, ...newErrors] });
 }
 
 /**

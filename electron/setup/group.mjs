@@ -19,10 +19,13 @@ let isStopping = false;
  * @returns {Promise<{ failure: string | null; output: string }>} `failure`: how it exited, e.g. `exit code 2`,
  *   `SIGKILL`, `stopped`; null if it succeeded. Rejects if it cannot be started
  */
-export async function runGroup([program, ...args], { keep = false, yields = false, ...options }) {
-  const stdio = keep ? ['ignore', 'pipe', 'pipe'] : ['ignore', 'inherit', 'inherit'];
+export async function runGroup(
+  [program, ...args],
+  { keep: capturesOutput = false, yields: hasLowestPriority = false, ...options },
+) {
+  const stdio = capturesOutput ? ['ignore', 'pipe', 'pipe'] : ['ignore', 'inherit', 'inherit'];
   const child = spawn(program, args, { ...options, stdio, detached: hasProcessGroups });
-  if (yields && child.pid !== undefined) lowerPriority(child.pid);
+  if (hasLowestPriority && child.pid !== undefined) lowerPriority(child.pid);
   let output = '';
   for (const stream of [child.stdout, child.stderr]) stream?.setEncoding('utf8').on('data', (data) => (output += data));
   runningChildren.add(child);
@@ -30,7 +33,8 @@ export async function runGroup([program, ...args], { keep = false, yields = fals
     return await new Promise((resolve, reject) => {
       child.on('error', reject);
       child.on('close', (code, signal) => {
-        const failure = isStopping ? 'stopped' : (signal ?? (code === 0 ? null : `exit code ${code}`));
+        const exitCodeFailure = code === 0 ? null : `exit code ${code}`;
+        const failure = isStopping ? 'stopped' : (signal ?? exitCodeFailure);
         resolve({ failure, output });
       });
     });
@@ -88,6 +92,10 @@ function signalGroup({ pid }, signal) {
 
 /** Polls until the condition is true. Returns false on timeout. */
 async function waitUntil(condition, timeoutMs) {
-  for (const deadline = Date.now() + timeoutMs; !condition(); await delay(50)) if (Date.now() > deadline) return false;
+  const deadline = Date.now() + timeoutMs;
+  while (!condition()) {
+    if (Date.now() > deadline) return false;
+    await delay(50);
+  }
   return true;
 }

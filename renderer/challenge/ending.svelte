@@ -13,9 +13,9 @@
   interface Props {
     /** The faults behind the challenge. Empty while they are not revealed. */
     causes: readonly ChallengeCause[];
-    typed: readonly TypedCommand[];
+    typedCommands: readonly TypedCommand[];
   }
-  let { causes, typed }: Props = $props();
+  let { causes, typedCommands }: Props = $props();
 
   const text = words.challenge;
 </script>
@@ -30,12 +30,13 @@
   <Part title={text.repair}><Repair commands={causes.flatMap(({ repair }) => repair)} /></Part>
 {/if}
 <Part title={text.typed}>
-  {#if typed.length === 0}<p class="sub">{text.nothingTyped}</p>{/if}
+  {#if typedCommands.length === 0}<p class="sub">{text.nothingTyped}</p>{/if}
   <ol class="t12">
-    {#each typed as { node, text: line }, index (index)}
+    {#each typedCommands as { node, text: line }, index (index)}
+      {@const isByQuorate = node === null}
       <li>
-        <span class="dim">{node ?? text.byQuorate}</span>
-        {#if node === null}<span><Unbroken text={line} /></span>{:else}<code><Unbroken text={line} /></code>{/if}
+        <span class="dim">{isByQuorate ? text.byQuorate : node}</span>
+        {#if isByQuorate}<span><Unbroken text={line} /></span>{:else}<code><Unbroken text={line} /></code>{/if}
       </li>
     {/each}
   </ol>

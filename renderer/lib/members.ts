@@ -20,7 +20,8 @@ export function mapFailureDomains(members: readonly MemberView[]): ReadonlyMap<s
   const domains = members.flatMap(({ name, failureDomain }) =>
     failureDomain === undefined ? [] : [[name, failureDomain] as const],
   );
-  return new Set(domains.map(([, value]) => value)).size > 1 ? new Map(domains) : new Map();
+  const hasSeveralDomains = new Set(domains.map(([, domain]) => domain)).size > 1;
+  return hasSeveralDomains ? new Map(domains) : new Map();
 }
 
 /**
@@ -28,9 +29,9 @@ export function mapFailureDomains(members: readonly MemberView[]): ReadonlyMap<s
  * only once. Empty for fewer than two members.
  */
 export function listCommonMemberFacts(members: readonly MemberView[]): readonly string[] {
-  const [first, ...otherMembers] = members.map(listFacts);
-  if (first === undefined || otherMembers.length === 0) return [];
-  return first.filter((fact) => otherMembers.every((other) => other.includes(fact)));
+  const [firstMemberFacts, ...otherMembersFacts] = members.map(formatFacts);
+  if (firstMemberFacts === undefined || otherMembersFacts.length === 0) return [];
+  return firstMemberFacts.filter((fact) => otherMembersFacts.every((other) => other.includes(fact)));
 }
 
 /**
@@ -38,19 +39,18 @@ export function listCommonMemberFacts(members: readonly MemberView[]): readonly 
  * a fact counts as an id if every member has a different value. Such a fact says nothing about the member's state.
  */
 export function listDistinctMemberFacts(member: MemberView, members: readonly MemberView[]): readonly string[] {
-  const sharedFacts = listCommonMemberFacts(members);
+  const commonFacts = listCommonMemberFacts(members);
   const isId = (label: string): boolean =>
     members.length > 2 && new Set(members.map((other) => getFactValue(other, label))).size === members.length;
   const { facts = [], ...memberWithoutFacts } = member;
-  return listFacts({ ...memberWithoutFacts, facts: facts.filter(({ label }) => !isId(label)) }).filter(
-    (fact) => !sharedFacts.includes(fact),
-  );
+  const memberWithoutIds = { ...memberWithoutFacts, facts: facts.filter(({ label }) => !isId(label)) };
+  return formatFacts(memberWithoutIds).filter((fact) => !commonFacts.includes(fact));
 }
 
 const getFactValue = ({ facts = [] }: MemberView, label: string) => facts.find((one) => one.label === label)?.value;
 
-/** Lists the message about a member's status, then its facts with their labels. */
-function listFacts({ message, facts = [] }: MemberView): readonly string[] {
+/** Formats the message about a member's status, then its facts with their labels. */
+function formatFacts({ message, facts = [] }: MemberView): readonly string[] {
   return [
     ...(message === undefined || message === '' ? [] : [message]),
     ...facts.map(({ label, value }) => `${label} ${value}`),

@@ -13,7 +13,7 @@ export type Route =
   /** The results of all labs. */
   | { readonly page: 'results'; readonly result?: string }
   | { readonly page: 'run'; readonly runId: string }
-  /** A `quorate://` link that asks for a deploy. The page shows the form, and the user decides. */
+  /** A `quorate://` link. The page shows the deploy form, filled in from `asked`, and the user decides. */
   | { readonly page: 'link'; readonly asked: Partial<LabRequest> & { readonly recipe: string } };
 
 /** A route that can show results. */
@@ -23,17 +23,17 @@ export type ResultsRoute = Extract<Route, { page: 'lab' | 'results' }>;
 export const snapshotsResultId = 'snapshots';
 
 /** Builds the route to Results: inside a lab's page, or as a page of its own if `lab` is null. */
-export function resultsRoute(lab: string | null, result?: string): ResultsRoute {
-  const shown = result === undefined ? {} : { result };
-  return lab === null ? { page: 'results', ...shown } : { page: 'lab', lab, view: 'results', ...shown };
+export function resultsRoute(lab: string | null, resultId?: string): ResultsRoute {
+  const resultField = resultId === undefined ? {} : { result: resultId };
+  return lab === null ? { page: 'results', ...resultField } : { page: 'lab', lab, view: 'results', ...resultField };
 }
 
 /** Parses the fragment of a URL into a route. An unknown fragment leads to the home page. */
 export function parseRoute(hash: string): Route {
-  if (hash.startsWith('#/link?')) return readLink(new URLSearchParams(hash.slice('#/link?'.length)));
+  if (hash.startsWith('#/link?')) return parseDeployLink(new URLSearchParams(hash.slice('#/link?'.length)));
   // Matches `#/results`, `#/results/ID`, `#/lab/LAB/results` and `#/lab/LAB/results/ID`.
   const resultsMatch = /^#(?:\/lab\/([^/]+))?\/results(?:\/([^/]+))?$/.exec(hash);
-  if (resultsMatch !== null) return readResults(resultsMatch[1], resultsMatch[2]);
+  if (resultsMatch !== null) return parseResultsRoute(resultsMatch[1], resultsMatch[2]);
   const [, page, encodedId] = /^#\/(lab|run)\/([^/]+)$/.exec(hash) ?? [];
   if (page === undefined || encodedId === undefined) return { page: 'home' };
   const id = tryDecode(encodedId);
@@ -41,15 +41,16 @@ export function parseRoute(hash: string): Route {
   return page === 'lab' ? { page, lab: id } : { page: 'run', runId: id };
 }
 
-/** Builds the route to Results from two URL-encoded parts: the lab's name and the result's id. */
-function readResults(...parts: readonly (string | undefined)[]): Route {
-  // A part is undefined if it is missing, and null if it cannot be decoded.
-  const [lab, result] = parts.map((part) => (part === undefined ? undefined : tryDecode(part)));
-  return lab === null || result === null ? { page: 'home' } : resultsRoute(lab ?? null, result);
+/** Builds the route to Results from the URL-encoded name of the lab and id of the result. Either can be missing. */
+function parseResultsRoute(encodedLab: string | undefined, encodedResultId: string | undefined): Route {
+  const lab = encodedLab === undefined ? undefined : tryDecode(encodedLab);
+  const resultId = encodedResultId === undefined ? undefined : tryDecode(encodedResultId);
+  const isUndecodable = lab === null || resultId === null;
+  return isUndecodable ? { page: 'home' } : resultsRoute(lab ?? null, resultId);
 }
 
 /** Parses a deploy link's query, e.g. `recipe=postgres&name=demo&nodes=3`. An invalid number of nodes is ignored. */
-function readLink(params: URLSearchParams): Route {
+function parseDeployLink(params: URLSearchParams): Route {
   const recipe = params.get('recipe');
   if (recipe === null) return { page: 'home' };
   const name = params.get('name');

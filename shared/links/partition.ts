@@ -11,30 +11,33 @@ export interface PartitionedLab extends LabWithRoles {
 export interface PlannedPartition {
   /** E.g. `Partition node-1 | node-2, node-3`. */
   readonly title: string;
-  /** The directions that lose all packets. They name no network. */
+  /** The directions that lose all packets, on all networks. */
   readonly links: readonly LinkInput[];
 }
 
-/** Lists the node names and roles that a partition mentions. A shape without a node means the leader. */
+/** Lists the node names and roles that a partition mentions. If it needs a node and names none, that is the leader. */
 export function listPartitionNames(partition: Partition): readonly string[] {
   if (partition.shape === 'ring') return [];
   return partition.shape === 'groups' ? partition.groups.flat() : [partition.node ?? 'leader'];
 }
 
 /**
- * Resolves {@link listPartitionNames} to nodes. A role that names no database refers to the first one.
+ * Resolves a partition's node references to nodes. A role that names no database refers to the first main database.
  * @throws LabError as `resolveNodes`
  */
 const resolvePartitionNodes = (lab: LabWithRoles, partition: Partition): readonly ResolvedNode[] =>
   resolveNodes(lab, listPartitionNames(partition), { database: listMainDatabases(lab.databases)[0]?.id });
 
-/** Returns the same partition with these nodes in place of {@link listPartitionNames}. */
-function withNodes(partition: Partition, nodes: readonly ResolvedNode[]): Partition {
-  const names = nodes.map(({ node }) => node);
+/**
+ * Returns the same partition with its references replaced by these nodes, which are in the order of
+ * {@link listNodeReferences}.
+ */
+function replaceNodeReferences(partition: Partition, nodes: readonly ResolvedNode[]): Partition {
+  const remainingNames = nodes.map(({ node }) => node);
   if (partition.shape === 'ring') return partition;
-  if (partition.shape !== 'groups') return { ...partition, node: names[0] };
-  // `names` has the nodes of all groups in order, so each group takes as many as it had from the front.
-  return { ...partition, groups: partition.groups.map(({ length }) => names.splice(0, length)) };
+  if (partition.shape !== 'groups') return { ...partition, node: remainingNames[0] };
+  // Each group takes as many names as it had references from the front of the list.
+  return { ...partition, groups: partition.groups.map(({ length }) => remainingNames.splice(0, length)) };
 }
 
 /**
@@ -48,8 +51,8 @@ function withNodes(partition: Partition, nodes: readonly ResolvedNode[]): Partit
  * @throws LabError 'input/unknown' | 'input/invalid'
  */
 export function planPartition(lab: PartitionedLab, requested: Partition): PlannedPartition {
-  const partition = withNodes(requested, resolvePartitionNodes(lab, requested));
-  const { title, links } = planShape(lab, partition);
+  const partition = replaceNodeReferences(requested, resolvePartitionNodes(lab, requested));
+  const { title, links } = planResolvedPartition(lab, partition);
   const isCut = (name: string) => links.some(({ from, to }) => from === name || to === name);
   const isBridge = (name: string) => partition.shape === 'bridge' && partition.node === name;
   const uncutAuxiliaries = lab.nodes
@@ -63,7 +66,7 @@ export function planPartition(lab: PartitionedLab, requested: Partition): Planne
 }
 
 /** Plans the cuts of a partition whose roles are already resolved to node names. */
-function planShape(lab: PartitionedLab, partition: Partition): PlannedPartition {
+function planResolvedPartition(lab: PartitionedLab, partition: Partition): PlannedPartition {
   const members = lab.nodes.filter(({ auxiliary }) => auxiliary === undefined).map(({ name }) => name);
   if (partition.shape === 'groups') {
     const groups = completeGroups(members, partition.groups);
@@ -115,22 +118,25 @@ function splitOneWay(groups: readonly (readonly string[])[]): PlannedPartition {
 export function planRingPartition(members: readonly string[]): PlannedPartition {
   const count = members.length;
   if (count < 4) throw createTooFewMembersError('A ring', 4);
-  // For a majority, a member needs `floor(count / 2)` others: half of them, rounded up, on each side.
+  // For a majority, a member needs `floor(count / 2)` others. Half of them, rounded up, are on each side.
   const neighboursPerSide = Math.ceil(Math.floor(count / 2) / 2);
-  const isFar = (a: number, b: number) => Math.min(Math.abs(a - b), count - Math.abs(a - b)) > neighboursPerSide;
-  const farFrom = (index: number) => members.filter((_name, other) => isFar(index, other));
+  const areNonNeighbours = (a: number, b: number) =>
+    Math.min(Math.abs(a - b), count - Math.abs(a - b)) > neighboursPerSide;
+  const listNonNeighbours = (index: number) => members.filter((_name, other) => areNonNeighbours(index, other));
   return {
     title: `Partition as a ring: each member reaches its ${2 * neighboursPerSide} neighbours`,
-    links: members.flatMap((from, index) => buildCuts([from], farFrom(index))),
+    links: members.flatMap((from, index) => buildCuts([from], listNonNeighbours(index))),
   };
 }
 
 /** Adds a group with the members that no group names. Throws if a node is named twice, or only one group results. */
-function completeGroups(members: readonly string[], named: readonly (readonly string[])[]) {
-  const namedNodes = named.flat();
+function completeGroups(members: readonly string[], namedGroups: readonly (readonly string[])[]) {
+  const namedNodes = namedGroups.flat();
   const duplicate = namedNodes.find((name, index) => namedNodes.indexOf(name) !== index);
   if (duplicate !== undefined) throw new LabError('input/invalid', `${duplicate} is named twice.`, { field: 'groups' });
-  const groups = [...named, members.filter((name) => !namedNodes.includes(name))].filter((group) => group.length > 0);
+  const groups = [...namedGroups, members.filter((name) => !namedNodes.includes(name))].filter(
+    (group) => group.length > 0,
+  );
   if (groups.length >= 2) return groups;
   throw new LabError('input/invalid', 'A partition needs two sides, but all nodes are on one.', {
     field: 'groups',
@@ -138,5 +144,5 @@ function completeGroups(members: readonly string[], named: readonly (readonly st
   });
 }
 
-const createTooFewMembersError = (what: string, minMembers: number) =>
-  new LabError('input/invalid', `${what} needs at least ${minMembers} members.`, { field: 'shape' });
+const createTooFewMembersError = (subject: string, minMembers: number) =>
+  new LabError('input/invalid', `${subject} needs at least ${minMembers} members.`, { field: 'shape' });

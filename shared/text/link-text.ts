@@ -12,10 +12,12 @@ export const describeLinkInput = (link: LinkInput): string =>
 export function describeLinkEffect(fault: Omit<LinkInput, 'from' | 'to'>): string {
   const { delayMs, loss, jitterMs = 0, rateKbit } = fault;
   const lossText = loss === 100 ? 'everything lost' : `${loss} % lost`;
+  const jitterText = jitterMs === 0 ? '' : ` ± ${jitterMs}`;
+  const formatRate = (kbit: number) => (kbit < 1000 ? `${kbit} kbit/s` : `${kbit / 1000} Mbit/s`);
   const parts = [
-    delayMs === 0 ? '' : `${delayMs}${jitterMs === 0 ? '' : ` ± ${jitterMs}`} ms later`,
+    delayMs === 0 ? '' : `${delayMs}${jitterText} ms later`,
     loss === 0 ? '' : lossText,
-    rateKbit === undefined ? '' : `at most ${rateKbit < 1000 ? `${rateKbit} kbit/s` : `${rateKbit / 1000} Mbit/s`}`,
+    rateKbit === undefined ? '' : `at most ${formatRate(rateKbit)}`,
   ].filter((part) => part !== '');
   return parts.length === 0 ? 'normal' : parts.join(', ');
 }
@@ -24,11 +26,11 @@ export function describeLinkEffect(fault: Omit<LinkInput, 'from' | 'to'>): strin
  * Formats a node argument for a sentence: a node's name as it is, and a role with its article, e.g. `the leader` or
  * `a standby`.
  */
-export function formatNodeOrRole(word: string): string {
-  const role = findRole(word);
-  if (role === undefined) return word;
-  if (role !== 'follower') return `the ${word}`;
-  return `${/^[aeiou]/.test(word) ? 'an' : 'a'} ${word}`;
+export function formatNodeOrRole(nodeOrRole: string): string {
+  const role = findRole(nodeOrRole);
+  if (role === undefined) return nodeOrRole;
+  if (role !== 'follower') return `the ${nodeOrRole}`;
+  return `${/^[aeiou]/.test(nodeOrRole) ? 'an' : 'a'} ${nodeOrRole}`;
 }
 
 /** Describes a requested partition, before its roles are resolved to nodes, e.g. `Isolate the leader`. */

@@ -33,8 +33,7 @@ export interface RecipeTestOptions extends ApprovalOptions {
 }
 
 /**
- * Caps on the number of labs in parallel. By default, one lab runs per core, but at most `usual`. `most` is the highest
- * value of `--jobs`. The labs mostly wait, so one core each is enough.
+ * Caps on the number of labs in parallel. By default, one lab runs per core, which is enough because labs mostly wait.
  */
 const jobLimits = { usual: 4, most: 16 } as const;
 
@@ -44,22 +43,28 @@ const jobLimits = { usual: 4, most: 16 } as const;
  * @returns the exit code: 1 if a case has failed, 2 if a script has a syntax error
  * @throws LabError 'input/*' before anything runs; 'cancelled', 'engine/*' and 'image/*' after the labs were removed
  */
-export async function testRecipe(cli: CliContext, target: string, options: RecipeTestOptions): Promise<number> {
+export async function testRecipe(
+  cli: CliContext,
+  recipeNameOrFolder: string,
+  options: RecipeTestOptions,
+): Promise<number> {
   const jobs = readJobs(options);
   const quick = options.quick === true;
   const selection = { only: options.only.flatMap((names) => names.split(',')), quick };
   const { recipeUnderTest, plan, file, approveAndGetHash } =
-    findBuiltInTarget(cli, target, selection) ?? (await loadFolderTarget(cli, target, selection, options));
-  if (options.list) return listCases(cli, plan);
+    findBuiltInTarget(cli, recipeNameOrFolder, selection) ??
+    (await loadFolderTarget(cli, recipeNameOrFolder, selection, options));
+  if (options.list) return printCaseList(cli, plan);
   const { name } = recipeUnderTest;
   const hash = await approveAndGetHash();
   await requireEngine(cli);
   const { on, vm } = options;
-  const version = hash === null ? {} : { recipeVersion: hash };
-  const request = { recipe: name, ...version, ...(on === undefined ? {} : { on }), ...(vm && { vm }) };
+  const isRecipeFolder = hash !== null;
+  const version = isRecipeFolder ? { recipeVersion: hash } : {};
+  const request = { recipe: name, ...version, ...(on === undefined ? {} : { on }), ...(vm ? { vm } : {}) };
   // Validate the request first, so that a wrong `--on` does not count as a failure of the recipe.
   await cli.client.call('lab.check', request);
-  const recipeLabel = hash === null ? name : `${name} (version ${shortHash(hash)})`;
+  const recipeLabel = isRecipeFolder ? `${name} (version ${shortHash(hash)})` : name;
   printNote(cli, `Testing ${recipeLabel}. The first test also builds its image.`);
   const progress = new TestProgress(cli);
   const { report, error } = await runRecipeTest(plan, {
@@ -74,11 +79,11 @@ export async function testRecipe(cli: CliContext, target: string, options: Recip
     onCase: (result) => progress.printCaseResult(result),
   }).finally(() => progress.close());
   printResult(cli, 'recipe-test', { recipe: name, hash: hash ?? '', ...report }, () =>
-    formatRecipeTestReport(recipeLabel, report, hash !== null),
+    formatRecipeTestReport(recipeLabel, report, isRecipeFolder),
   );
   if (report.cases.some((one) => one.result === 'failed')) warnIfOverloaded(cli);
   const resultToStore = toStoredTestResult(report, Date.now());
-  if (resultToStore !== null && hash !== null)
+  if (resultToStore !== null && isRecipeFolder)
     await cli.client.call('recipe.keepTest', { hash, result: resultToStore });
   if (error instanceof LabError && error.code === 'cancelled')
     throw new LabError('cancelled', 'Cancelled; the labs of the test were removed.');
@@ -97,46 +102,50 @@ interface TestTarget {
   readonly approveAndGetHash: () => Promise<string | null>;
 }
 
-/** Plans the test of a built-in recipe. Returns null if `target` is not the name of a built-in recipe. */
-function findBuiltInTarget({ recipes }: CliContext, target: string, selection: CaseSelection): TestTarget | null {
-  const recipe = recipes.get(target);
+/** Plans the test of a built-in recipe. Returns null if there is none with this name. */
+function findBuiltInTarget(
+  { recipes }: CliContext,
+  recipeNameOrFolder: string,
+  selection: CaseSelection,
+): TestTarget | null {
+  const recipe = recipes.get(recipeNameOrFolder);
   // Only built-in recipes define their troubles in code.
   const troubles = recipe?.troubles;
   if (recipe === undefined || troubles === undefined) return null;
-  const testedRecipe = toRecipeUnderTest(recipe.info, troubles);
-  const plan = planBuiltInTest(testedRecipe, recipe, troubles.troubles, selection);
-  return { recipeUnderTest: testedRecipe, plan, file: null, approveAndGetHash: () => Promise.resolve(null) };
+  const recipeUnderTest = toRecipeUnderTest(recipe.info, troubles);
+  const plan = planBuiltInTest(recipeUnderTest, recipe, troubles.troubles, selection);
+  return { recipeUnderTest, plan, file: null, approveAndGetHash: () => Promise.resolve(null) };
 }
 
 /** Reads a recipe folder, and plans its test. Approval is deferred, since `--list` needs none. */
 async function loadFolderTarget(
   cli: CliContext,
-  target: string,
+  recipeNameOrFolder: string,
   selection: CaseSelection,
   options: ApprovalOptions,
 ): Promise<TestTarget> {
-  const review = await reviewRecipeFolder(cli, target);
-  const { file, lineOf } = parseReviewedRecipeFile(review);
+  const review = await reviewRecipeFolder(cli, recipeNameOrFolder);
+  const { file, lineOf: mapScriptLine } = parseReviewedRecipeFile(review);
   const approveAndGetHash = async () => (await approveRecipeReview(cli, review, options)).hash;
-  return { recipeUnderTest: file, plan: planFolderTest(file, lineOf, selection), file, approveAndGetHash };
+  return { recipeUnderTest: file, plan: planFolderTest(file, mapScriptLine, selection), file, approveAndGetHash };
 }
 
 /** Prints a hint if the machine is overloaded, since status scripts and failovers that wait for a CPU can time out. */
 function warnIfOverloaded(cli: CliContext): void {
-  // The load average of the last five minutes.
-  const [, load = 0] = loadavg();
+  const [, fiveMinuteLoad = 0] = loadavg();
   const cores = availableParallelism();
-  if (load > 4 * cores)
+  if (fiveMinuteLoad > 4 * cores)
     printNote(
       cli,
-      `This machine is busy (load ${load.toFixed(0)} on ${cores} ${plural(cores, 'core', 'cores')}), which can fail a case. Try it again with \`--only\` and \`--jobs 1\`.`,
+      `This machine is busy (load ${fiveMinuteLoad.toFixed(0)} on ${cores} ${plural(cores, 'core', 'cores')}), which can fail a case. Try it again with \`--only\` and \`--jobs 1\`.`,
     );
 }
 
 /** Returns how many labs run in parallel: the value of `--jobs`, or the default. @throws LabError 'input/invalid' */
 function readJobs({ jobs, on, vm }: RecipeTestOptions): number {
   // Virtual machines default to one lab at a time, because they keep their cores busy and reserve their memory.
-  if (jobs === undefined) return on === 'vm' || vm ? 1 : Math.min(availableParallelism(), jobLimits.usual);
+  const usesVirtualMachines = on === 'vm' || vm === true;
+  if (jobs === undefined) return usesVirtualMachines ? 1 : Math.min(availableParallelism(), jobLimits.usual);
   const count = Number(jobs);
   if (Number.isInteger(count) && count >= 1 && count <= jobLimits.most) return count;
   throw new LabError('input/invalid', `"${jobs}" is not a valid number of labs.`, {
@@ -147,17 +156,17 @@ function readJobs({ jobs, on, vm }: RecipeTestOptions): number {
 
 /**
  * Parses `recipe.yaml` from the review, so that the test uses the version that was hashed even if the folder changes
- * meanwhile. In the result, `lineOf` maps a line of a script to its line in `recipe.yaml`.
+ * meanwhile.
  */
 function parseReviewedRecipeFile({ name, files }: RecipeReview) {
   const text = files.find(({ path }) => recipeFileNames.some((one) => one === path))?.text;
   const parsed = readRecipeFile(text ?? '');
   if (parsed.recipe === null) throw new LabError('internal', `The review of ${name} has no valid recipe.yaml.`);
-  const lineOf: ScriptLineMapper = ({ path }, line) => parsed.locateScriptLine(path, line).line;
-  return { file: parsed.recipe, lineOf };
+  const mapScriptLine: ScriptLineMapper = ({ path }, line) => parsed.locateScriptLine(path, line).line;
+  return { file: parsed.recipe, lineOf: mapScriptLine };
 }
 
-function listCases(cli: CliContext, plan: TestPlan): 0 {
+function printCaseList(cli: CliContext, plan: TestPlan): 0 {
   const cases = listPlanCases(plan).map(({ id, title, quick }) => ({ id, title, quick: quick === true }));
   const rows = cases.map(({ id, title, quick }) => [id, quick ? 'yes' : '', title]);
   printResult(cli, 'recipe-cases', cases, () => formatTable([['CASE', 'QUICK', 'TITLE'], ...rows]));
@@ -166,7 +175,7 @@ function listCases(cli: CliContext, plan: TestPlan): 0 {
 
 /** Prints each case as it finishes. In a terminal, a status line shows what the running cases are doing. */
 class TestProgress {
-  readonly #activities = new Map<string, string>();
+  readonly #activityByCaseId = new Map<string, string>();
   readonly #onAbort = () => this.showActivity(null, 'Cancelling, and removing the labs.');
 
   constructor(private readonly cli: CliContext) {
@@ -175,36 +184,36 @@ class TestProgress {
 
   /** Shows what a case is doing. If `id` is null, the activity belongs to no case, and gets a line of its own. */
   showActivity(id: string | null, activity: string): void {
-    this.#clear();
+    this.#clearStatusLine();
     if (id === null) printNote(this.cli, activity);
-    else this.#activities.set(id, activity);
-    this.#show();
+    else this.#activityByCaseId.set(id, activity);
+    this.#showStatusLine();
   }
 
   printCaseResult(result: CaseResult): void {
     const { cli } = this;
-    this.#activities.delete(result.id);
-    this.#clear();
+    this.#activityByCaseId.delete(result.id);
+    this.#clearStatusLine();
     const text = formatTestCaseResult(result).join('\n');
     if (cli.json) printNote(cli, text);
     else cli.write(`${text}\n`);
-    this.#show();
+    this.#showStatusLine();
   }
 
   close(): void {
     this.cli.signal.removeEventListener('abort', this.#onAbort);
-    this.#clear();
+    this.#clearStatusLine();
   }
 
-  #clear(): void {
+  #clearStatusLine(): void {
     setStatusLine(this.cli.stderr, '');
   }
 
-  #show(): void {
-    if (this.#activities.size === 0) return;
+  #showStatusLine(): void {
+    if (this.#activityByCaseId.size === 0) return;
     setStatusLine(
       this.cli.stderr,
-      `… ${[...this.#activities].map(([id, activity]) => `${id}: ${activity}`).join(' · ')}`,
+      `… ${[...this.#activityByCaseId].map(([id, activity]) => `${id}: ${activity}`).join(' · ')}`,
     );
   }
 }

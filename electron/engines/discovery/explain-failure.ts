@@ -19,32 +19,33 @@ export const discoveryPendingHealth: EngineHealth = {
  * Builds the engine health for a discovery that found no usable engine: what was tried, the most informative failure,
  * and the command that fixes that failure on this platform. The cases, in order of precedence: permission denied, an
  * unresponsive endpoint, only unusable settings, no socket at all.
- * @param failures one for each address that was probed; `text` is that address as users see it
- * @param refused one message for each of the user's settings that cannot be used, e.g. a malformed DOCKER_HOST
+ * @param failures one for each address that was probed
+ * @param settingErrors one message for each of the user's settings that cannot be used, e.g. a malformed DOCKER_HOST
  */
 export async function explainDiscoveryFailure(
   host: HostEnvironment,
   failures: readonly EngineProbeFailure[],
-  refused: readonly string[],
+  settingErrors: readonly string[],
 ): Promise<EngineHealth> {
-  const tried = [...refused, ...failures.map(({ text, reason }) => `${text}: ${reason}`)];
-  const denied = failures.find(({ outcome }) => outcome === 'denied');
-  if (denied !== undefined) return { ...unknownEngineFacts, ...(await explainDenied(denied)), state: 'denied', tried };
-  const unresponsive = failures.find(({ outcome }) => outcome === 'silent');
-  if (unresponsive !== undefined) {
-    const title = unresponsive.kind === 'podman' ? 'Podman' : 'Docker';
-    const message = `${title} is not responding. ${unresponsive.text}: ${unresponsive.reason}.${describeHostVariable(host)}`;
+  const tried = [...settingErrors, ...failures.map(({ text, reason }) => `${text}: ${reason}`)];
+  const deniedFailure = failures.find(({ outcome }) => outcome === 'denied');
+  if (deniedFailure !== undefined)
+    return { ...unknownEngineFacts, ...(await explainDenied(deniedFailure)), state: 'denied', tried };
+  const unresponsiveFailure = failures.find(({ outcome }) => outcome === 'silent');
+  if (unresponsiveFailure !== undefined) {
+    const title = unresponsiveFailure.kind === 'podman' ? 'Podman' : 'Docker';
+    const message = `${title} is not responding. ${unresponsiveFailure.text}: ${unresponsiveFailure.reason}.${describeHostVariable(host)}`;
     return {
       ...unknownEngineFacts,
-      engine: unresponsive.kind,
+      engine: unresponsiveFailure.kind,
       state: 'stopped',
       tried,
       message,
-      fix: unresponsive.fix ?? (await getStartCommand(host, unresponsive.kind)),
+      fix: unresponsiveFailure.fix ?? (await getStartCommand(host, unresponsiveFailure.kind)),
     };
   }
-  if (refused.length > 0 && failures.length === 0) {
-    const message = `No container engine can be used. ${refused.join('. ')}.`;
+  if (settingErrors.length > 0 && failures.length === 0) {
+    const message = `No container engine can be used. ${settingErrors.join('. ')}.`;
     return {
       ...unknownEngineFacts,
       state: 'missing',
@@ -58,13 +59,13 @@ export async function explainDiscoveryFailure(
     firstFailure === undefined
       ? 'No container engine found.'
       : `No container engine found. Tried ${firstFailure.text} (${firstFailure.reason}).${describeHostVariable(host)}`;
-  const onlyPodman = failures.length > 0 && failures.every(({ kind }) => kind === 'podman');
+  const wasOnlyPodmanTried = failures.length > 0 && failures.every(({ kind }) => kind === 'podman');
   return {
     ...unknownEngineFacts,
     state: 'missing',
     tried,
     message,
-    fix: await getInstallCommand(host, onlyPodman ? 'podman' : 'docker'),
+    fix: await getInstallOrStartCommand(host, wasOnlyPodmanTried ? 'podman' : 'docker'),
   };
 }
 
@@ -113,7 +114,7 @@ export const hasDockerDaemon = (host: HostEnvironment): Promise<boolean> =>
  * Returns the command that installs the engine on Linux. If it is installed, or on other platforms, the one that starts
  * it.
  */
-async function getInstallCommand(host: HostEnvironment, kind: EngineProbeFailure['kind']): Promise<string> {
+async function getInstallOrStartCommand(host: HostEnvironment, kind: EngineProbeFailure['kind']): Promise<string> {
   if (host.platform !== 'linux') return getStartCommand(host, kind);
   const isInstalled = await (kind === 'docker' ? hasDockerDaemon(host) : hasProgram(host, kind));
   if (isInstalled) return getStartCommand(host, kind);

@@ -30,11 +30,11 @@ import {
 import type { ClusterVolumes } from './volumes.ts';
 
 /** The time that a stop request may take beyond the grace period. */
-const stopTimeoutMs = 30_000;
+const stopTimeoutMarginMs = 30_000;
 
 /**
- * A shell script that waits until a hot-plugged interface with the given MAC appears, which takes a moment in a virtual
- * machine, and then sets the node's addresses.
+ * A shell script that waits for a hot-plugged interface with the given MAC, and then sets the node's addresses. In a
+ * virtual machine, the interface takes a moment to appear.
  */
 const configureHotplugScript = 'until grep -qsx "$1" /sys/class/net/*/address; do sleep 0.1; done; init address';
 
@@ -57,15 +57,17 @@ export class ClusterNodes {
    * unresponsive.
    */
   async inspectNode(id: string): Promise<FoundNode | null> {
-    // `away` means that the host is unresponsive. The record is then fetched by itself, as it is stored cluster-wide.
     const instance = await this.#fetchInstance(id);
     if (instance === null) return null;
-    const embeddedRecord = instance === 'away' ? null : readInstanceRecord(instance);
+    const isHostUnresponsive = instance === 'away';
+    const reachableInstance = isHostUnresponsive ? null : instance;
+    const embeddedRecord = reachableInstance === null ? null : readInstanceRecord(reachableInstance);
+    // Records are stored cluster-wide, so one can be fetched even if its host is unresponsive.
     const record = embeddedRecord ?? (await findRecord(this.api, getInstanceName(id)));
     if (record === null || record.kind !== 'node') return null;
     // If the record has another id, the requested node is gone, and a new node has taken its name.
     if (record.facts['id'] !== id) return null;
-    return toFoundNode(record, instance === 'away' ? null : instance, this.api.timeoutFactor);
+    return toFoundNode(record, reachableInstance, this.api.timeoutFactor);
   }
 
   /** Starts a node. Succeeds if it is already running. */
@@ -80,12 +82,12 @@ export class ClusterNodes {
       timeout: Math.ceil(Math.max(1, graceSeconds) * this.api.timeoutFactor),
       force: false,
     };
-    const timeoutMs = graceSeconds * 1000 + stopTimeoutMs;
+    const timeoutMs = graceSeconds * 1000 + stopTimeoutMarginMs;
     try {
       await this.#putState(id, { body, purpose: 'stop the node', timeout: timeoutMs });
     } catch (error) {
       if (!(error instanceof LabError) || error.code === 'engine/unreachable') throw error;
-      // The node is still running after the grace period, or was already stopped.
+      // The stop fails if the node outlasts the grace period, or was already stopped. A kill covers both cases.
       await this.kill(id);
     }
   }
@@ -121,18 +123,17 @@ export class ClusterNodes {
     if (record.isUsed) {
       const { host = '' } = record.facts;
       // Fail early if the host is offline, because Incus would wait for it.
-      if ((await listHosts(this.api)).some(({ name, isOnline }) => name === host && !isOnline))
-        throw createHostOfflineError(host, record.labels[labelKeys.node] ?? '');
+      if (await this.#isHostOffline(host)) throw createHostOfflineError(host, record.labels[labelKeys.node] ?? '');
       await this.kill(id).catch((error: unknown) => {
         if (!isErrorWithCode(error, 'engine/not-found')) throw error;
       });
-      const call = {
+      const request = {
         method: 'DELETE',
         path: getInstancePath(id),
         purpose: 'remove the node',
         timeout: 60_000,
       } as const;
-      await ignoreMissing(this.#withHostInError(id, this.api.operation(call)));
+      await ignoreMissing(this.#withHostInError(id, this.api.operation(request)));
     }
     await removeRecordedFaults(this.api, record);
     await removeRecord(this.api, record.name);
@@ -177,13 +178,13 @@ export class ClusterNodes {
   }
 
   async #setDevice(id: string, name: string, device: object, purpose: string): Promise<void> {
-    const call = {
+    const request = {
       method: 'PATCH',
       path: getInstancePath(id),
       body: { devices: { [name]: device } },
       purpose,
     } as const;
-    await this.#withHostInError(id, this.api.json(call));
+    await this.#withHostInError(id, this.api.json(request));
   }
 
   /** Returns the node's instance, null if there is none, or `away` if its host is unresponsive. */
@@ -229,26 +230,30 @@ export class ClusterNodes {
     }
   }
 
-  async #putState(id: string, call: Omit<IncusApiRequest, 'method' | 'path'>): Promise<void> {
+  async #putState(id: string, request: Omit<IncusApiRequest, 'method' | 'path'>): Promise<void> {
     await this.#withHostInError(
       id,
-      this.api.operation({ ...call, method: 'PUT', path: `${getInstancePath(id)}/state` }),
+      this.api.operation({ ...request, method: 'PUT', path: `${getInstancePath(id)}/state` }),
     );
   }
 
   /**
    * Awaits a request about a node. If it fails because the node's host is offline, throws an error that names the host.
    */
-  async #withHostInError<T>(id: string, request: Promise<T>): Promise<T> {
+  async #withHostInError<T>(id: string, pendingRequest: Promise<T>): Promise<T> {
     try {
-      return await request;
+      return await pendingRequest;
     } catch (error) {
       if (!isErrorWithCode(error, 'engine/unreachable')) throw error;
       const record = await findRecord(this.api, getInstanceName(id));
       const host = record?.facts['host'] ?? '';
-      const isHostOffline = (await listHosts(this.api)).some(({ name, isOnline }) => name === host && !isOnline);
+      const isHostOffline = await this.#isHostOffline(host);
       throw isHostOffline ? createHostOfflineError(host, record?.labels[labelKeys.node] ?? '') : error;
     }
+  }
+
+  async #isHostOffline(host: string): Promise<boolean> {
+    return (await listHosts(this.api)).some(({ name, isOnline }) => name === host && !isOnline);
   }
 }
 

@@ -1,8 +1,8 @@
 import type { RpcFrame, Transport } from '../../../shared/rpc/transport.ts';
 
 /**
- * The common part of `MessagePort` of worker_threads and Electron's `MessagePortMain`. Listeners of the former get the
- * data itself, those of the latter an event with `data`.
+ * The common part of Node's `MessagePort` and Electron's `MessagePortMain`. Node passes the data itself to a listener,
+ * and Electron an event with `data`.
  */
 export interface PortLike {
   postMessage(message: unknown): void;
@@ -17,31 +17,31 @@ export interface PortLike {
  * lost.
  */
 export function createPortTransport(port: PortLike): Transport {
-  let closed = false;
-  let onClose = (): void => undefined;
-  // Node reports a close to both sides, Electron only to the other one. This reports it exactly once in both cases.
-  const ended = () => {
-    if (closed) return;
-    closed = true;
-    onClose();
+  let isClosed = false;
+  let notifyCloseListener = (): void => undefined;
+  // Node reports a close to both sides, but Electron only to the side that did not close the port.
+  const reportCloseOnce = () => {
+    if (isClosed) return;
+    isClosed = true;
+    notifyCloseListener();
   };
-  port.on('close', ended);
+  port.on('close', reportCloseOnce);
   return {
     send: (frame) => {
-      if (!closed) port.postMessage(frame);
+      if (!isClosed) port.postMessage(frame);
     },
     onFrame: (listener) => {
       port.on('message', (message) => {
-        if (!closed) listener(extractFrame(message));
+        if (!isClosed) listener(extractFrame(message));
       });
       port.start();
     },
     onClose: (listener) => {
-      onClose = () => listener('');
+      notifyCloseListener = () => listener(/* reason */ '');
     },
     close: () => {
       port.close();
-      ended();
+      reportCloseOnce();
     },
     buffered: () => 0,
   };

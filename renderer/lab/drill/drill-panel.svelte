@@ -26,55 +26,55 @@
   import Unbroken from '../../parts/unbroken.svelte';
 
   /**
-   * The card beside the canvas that shows a drill, which breaks one node while a canary client writes.
-   * The head has a stopwatch, the events since the fault (called laps), and the buttons that cancel, retry or repair.
-   * Below the head are the canary's writes on a time axis (called ticks), what worked for clients, and the current
-   * leaders.
-   * `drill.at` is the time of the fault, and is null until the fault is injected.
+   * The panel beside the canvas that shows a drill, which breaks one node while a canary client writes. The head has a
+   * stopwatch, the events since the fault, and the buttons that cancel, retry or repair. Below the head are the
+   * canary's writes on a time axis, what worked for clients, and the current leaders.
    */
   interface Props {
     drill: DrillView;
-    drills: DrillTasks;
-    tasks: NodeTasks;
+    drillTasks: DrillTasks;
+    nodeTasks: NodeTasks;
   }
-  let { drill, drills, tasks }: Props = $props();
+  let { drill, drillTasks, nodeTasks }: Props = $props();
 
   const lab = getLab();
   const words = labWords.drill;
-  const { measured } = labWords;
+  const { measured: measurementWords } = labWords;
   // Read the clock only while the drill is measuring, so that a finished drill is not redrawn.
   const stopwatchReading = $derived(
-    getDrillStopwatch(drill, isDrillMeasuring(drill) ? lab.nowFine : 0, !drills.isUnderWay),
+    getDrillStopwatch(drill, isDrillMeasuring(drill) ? lab.nowFine : 0, !drillTasks.isUnderWay),
   );
   const clientFacts = $derived(buildDrillFacts(drill));
+  /** Null until the fault is injected. */
+  const faultAt = $derived(drill.at);
+  /** Why the canary's rows could not be removed, or null. */
+  const cleanupProblem = $derived(drill.left);
   /**
    * The drill's own repair of the broken node. It is hidden if a standby was promoted meanwhile. The incident card then
-   * offers a safer repair (`tasks.findRejoinRepair`), which keeps clients away from the old primary and compares the
-   * replicas.
+   * offers a safer repair, which keeps clients away from the old primary and compares the replicas.
    */
-  const remedy = $derived(tasks.findRejoinRepair(drill.target.node) === null ? drills.remedy : null);
+  const remedy = $derived(nodeTasks.findRejoinRepair(drill.target.node) === null ? drillTasks.remedy : null);
   const restoredText = $derived(
-    drill.restoredAt === undefined || drill.at === null
+    drill.restoredAt === undefined || faultAt === null
       ? words.broughtBack(drill.target.node)
-      : measured.backAt(drill.target.node, formatFaultOffset(drill.restoredAt - drill.at)),
+      : measurementWords.backAt(drill.target.node, formatFaultOffset(drill.restoredAt - faultAt)),
   );
 </script>
 
-<!-- The commands of the repair. `on` says where each command line runs. -->
-{#snippet lines(commands: DrillView['remedy'])}
+{#snippet commandList(commands: DrillView['remedy'])}
   <ul class="lines">
-    {#each commands as { on, line }, index (index)}
-      <li><span class="dim">{on}</span><code><Unbroken text={line} /></code></li>
+    {#each commands as { on: location, line }, index (index)}
+      <li><span class="dim">{location}</span><code><Unbroken text={line} /></code></li>
     {/each}
   </ul>
 {/snippet}
 
-<aside class="drill" data-region="side" aria-label={drills.title}>
+<aside class="drill" data-region="side" aria-label={drillTasks.title}>
   <PanelHead
-    title={drills.title}
-    note={drill.at === null ? '' : measured.faultAt(formatTimeWithDay(drill.at, lab.presentTime))}
+    title={drillTasks.title}
+    note={faultAt === null ? '' : measurementWords.faultAt(formatTimeWithDay(faultAt, lab.presentTime))}
     closeLabel={words.close}
-    onClose={drills.isUnderWay ? undefined : () => drills.close()}
+    onClose={drillTasks.isUnderWay ? undefined : () => drillTasks.close()}
   >
     <p class="watch">
       <time class:c-danger={isDrillMeasuring(drill) && describeDrillWrites(drill).fails}>{stopwatchReading.time}</time>
@@ -89,66 +89,67 @@
         </li>
       {/each}
     </ol>
-    {#if drills.currentStep !== null}
+    {#if drillTasks.currentStep !== null}
       <p class="doing" role="status">
-        <Mark kind="run" size={14} /><span>{drills.currentStep.title}</span>
-        {#if drills.currentStep.note !== ''}<span class="sub">{drills.currentStep.note}</span>{/if}
+        <Mark kind="run" size={14} /><span>{drillTasks.currentStep.title}</span>
+        {#if drillTasks.currentStep.note !== ''}<span class="sub">{drillTasks.currentStep.note}</span>{/if}
       </p>
     {:else if drill.restored}
       <p class="doing"><Mark kind="ok" size={14} /><span>{restoredText}</span></p>
     {/if}
-    {#if drills.error !== null}
+    {#if drillTasks.error !== null}
       <p class="error" role="alert">
         <Mark kind="danger" /><span>
-          <RichText isAdvice text={[drills.error.message, drills.error.fix ?? ''].join(' ').trim()} />
+          <RichText isAdvice text={[drillTasks.error.message, drillTasks.error.fix ?? ''].join(' ').trim()} />
         </span>
       </p>
     {/if}
-    <!-- `drill.left` says why the canary's rows could not be removed. -->
-    {#if drill.left !== null}<p class="error"><Mark kind="warn" />{drill.left}</p>{/if}
+    {#if cleanupProblem !== null}<p class="error"><Mark kind="warn" />{cleanupProblem}</p>{/if}
     <div class="actions">
-      {#if drills.isUnderWay}
-        <Button small onclick={() => void drills.cancel()}>
+      {#if drillTasks.isUnderWay}
+        <Button small onclick={() => void drillTasks.cancel()}>
           {drill.outcome === null ? words.cancel : words.cancelRest}
         </Button>
       {/if}
-      {#if drills.run !== null && !drills.isUnderWay}<ResultLink run={drills.run} />{/if}
-      {#if drills.canRetry}
+      {#if drillTasks.run !== null && !drillTasks.isUnderWay}<ResultLink run={drillTasks.run} />{/if}
+      {#if drillTasks.canRetry}
         <!-- Retry is not highlighted if the drill's input was invalid, because a retry sends the same input. -->
         <Button
           small
-          {...drills.error?.code === 'input/invalid' ? {} : { kind: 'primary' }}
+          {...drillTasks.error?.code === 'input/invalid' ? {} : { kind: 'primary' }}
           icon={RotateCw}
-          onclick={() => void drills.retry()}
+          onclick={() => void drillTasks.retry()}
         >
           {words.retry}
         </Button>
       {/if}
       {#if remedy !== null}
-        <Button small icon={tasks.icon(remedy.action)} onclick={() => void drills.repair()}>
+        <Button small icon={nodeTasks.icon(remedy.action)} onclick={() => void drillTasks.repair()}>
           {remedy.title}
         </Button>
       {/if}
     </div>
     {#if remedy !== null}
       {#if remedy.lines.length <= 2}
-        {@render lines(remedy.lines)}
+        {@render commandList(remedy.lines)}
       {:else}
         <details>
           <summary>{words.types(remedy.lines.length)}</summary>
-          {@render lines(remedy.lines)}
+          {@render commandList(remedy.lines)}
         </details>
       {/if}
     {/if}
   </PanelHead>
-  {#if drill.at !== null || drills.isUnderWay}
+  {#if faultAt !== null || drillTasks.isUnderWay}
     <Section title={words.ticks} note={words.canary(drill.database, drill.canary.from, drill.canary.every)}>
       <Ticks {drill} />
     </Section>
     <Section title={clientFacts.title} note={clientFacts.note}><Facts facts={clientFacts.facts} /></Section>
   {/if}
   {#if lab.view !== null}
-    <Section title={words.leaderByNode} note={measured.now}><LeaderTable databases={lab.view.databases} /></Section>
+    <Section title={words.leaderByNode} note={measurementWords.now}>
+      <LeaderTable databases={lab.view.databases} />
+    </Section>
   {/if}
 </aside>
 

@@ -24,8 +24,8 @@ interface RecordedNetwork {
  * shown instead.
  */
 export class NetworkState {
-  #isWanted = $state(false);
-  #live = $state.raw<LogicalNetwork | null>(null);
+  #isRequested = $state(false);
+  #unindexedLive = $state.raw<LogicalNetwork | null>(null);
   /**
    * Set when the backend has ended the subscription, e.g. because the lab was replaced. `view` is the lab's view at
    * that moment. When a newer view arrives, `watch` subscribes again.
@@ -34,14 +34,16 @@ export class NetworkState {
   #recorded = $state.raw<RecordedNetwork | null>(null);
   #wantedPastTime: number | null = null;
   #isFetching = false;
-  readonly #isWatching: boolean;
+  readonly #shouldSubscribe: boolean;
 
   query = $state('');
   /** The current network, or null until OVN Northbound has responded. */
-  readonly live: IndexedNetwork | null = $derived(this.#live === null ? null : indexNetwork(this.#live));
+  readonly live: IndexedNetwork | null = $derived(
+    this.#unindexedLive === null ? null : indexNetwork(this.#unindexedLive),
+  );
   /** The network to display: the recorded one if the flight recorder is at a past time, otherwise `live`. */
   readonly shown: IndexedNetwork | null;
-  /** The ids of the objects that match `query`. */
+  /** The ids of the objects that match `searchQuery`. */
   readonly searchResults: readonly string[];
   readonly trace: TraceState;
   /** The worker that lays out the diagram, with the Eclipse Layout Kernel (ELK). */
@@ -53,7 +55,9 @@ export class NetworkState {
   ) {
     this.trace = new TraceState(lab, () => this.live);
     // After the subscription has ended, wait until the lab has a newer view than it had at that moment.
-    this.#isWatching = $derived(this.#isWanted && lab.end === null && this.#subscriptionEnd?.view !== lab.liveView);
+    this.#shouldSubscribe = $derived(
+      this.#isRequested && lab.end === null && this.#subscriptionEnd?.view !== lab.liveView,
+    );
     this.shown = $derived.by(() => {
       if (this.#recorded === null) return this.live;
       return this.#recorded.network === null ? null : indexNetwork(this.#recorded.network);
@@ -73,25 +77,25 @@ export class NetworkState {
 
   /** Starts loading the network. Each component that needs it calls this. */
   readonly requestNetwork = (): void => {
-    this.#isWanted = true;
+    this.#isRequested = true;
   };
 
   /** Keeps `live` up to date. Call it in an `$effect`. */
   readonly watch = (): (() => void) | undefined => {
-    if (!this.#isWatching) return;
+    if (!this.#shouldSubscribe) return;
     const { client, name } = this.lab;
     const unsubscribe = client.subscribe(
       'network',
       { lab: name },
       (network) => {
-        this.#live = network;
+        this.#unindexedLive = network;
         this.#subscriptionEnd = null;
       },
       (error) => (this.#subscriptionEnd = { view: this.lab.liveView, error }),
     );
     return () => {
       unsubscribe();
-      this.#live = null;
+      this.#unindexedLive = null;
     };
   };
 
@@ -108,10 +112,10 @@ export class NetworkState {
    */
   async #fetchRecorded(): Promise<void> {
     this.#isFetching = true;
-    let at: number | null = null;
-    while (this.#wantedPastTime !== null && this.#wantedPastTime !== at) {
-      at = this.#wantedPastTime;
-      const recorded = await this.lab.client.call('network.past', { lab: this.lab.name, at }).then(
+    let fetchedTime: number | null = null;
+    while (this.#wantedPastTime !== null && this.#wantedPastTime !== fetchedTime) {
+      fetchedTime = this.#wantedPastTime;
+      const recorded = await this.lab.client.call('network.past', { lab: this.lab.name, at: fetchedTime }).then(
         (network): RecordedNetwork => ({ network, error: null }),
         (error: unknown): RecordedNetwork => ({ network: null, error: toWireError(error) }),
       );
@@ -127,7 +131,7 @@ export class NetworkState {
     this.elk.close();
   }
 
-  /** Selects a switch, router or port, and shows it in the picture and the side panel. */
+  /** Selects a switch, router or port, and shows it in the diagram and the side panel. */
   select(id: string): void {
     this.lab.showCanvas('network');
     this.lab.selectObject(id);

@@ -9,7 +9,10 @@ const size = {
 
 /** The calls for terminals. */
 export const terminalCalls = {
-  /** Opens a shell, or returns the existing one with this key. Pages choose the keys, and keep them after a reload. */
+  /**
+   * Opens a shell, or returns the existing one with this key. The user interface chooses the key, and reuses it after a
+   * reload.
+   */
   'terminal.open': v.strictObject({ lab: v.string(), node: v.string(), key: v.string(), ...size }),
   'terminal.resize': v.strictObject({ terminalId: v.string(), ...size }),
   'terminal.close': terminalIdInput,

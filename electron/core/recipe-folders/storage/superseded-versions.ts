@@ -26,42 +26,40 @@ export type HelperPrograms = ReadonlyMap<string, string>;
 /** The folder in which current images have their Perl libraries. */
 const perlLibraryFolder = '/usr/local/lib/';
 
-/**
- * Reads the helper programs that the current image of a shipped recipe has, and that an older image may lack.
- * @param resources the folder with the shipped recipes
- */
-export function readHelperPrograms(recipe: string, resources: string): HelperPrograms {
-  const { files } = readRecipeFolder(resolveRecipeFolder(join(resources, recipe)));
+/** Reads the helper programs that the current image of a shipped recipe has, and that an older image may lack. */
+export function readHelperPrograms(recipe: string, shippedRecipesFolder: string): HelperPrograms {
+  const { files } = readRecipeFolder(resolveRecipeFolder(join(shippedRecipesFolder, recipe)));
   const recipePrograms = files
     .filter(isBuildFile)
     .map(({ path, content }) => [posix.basename(path), decodeUtf8Text(content) ?? ''] as const);
-  const statusLibraryPath = join(resources, '..', 'images', 'node', 'root', perlLibraryFolder, 'status.pl');
+  const statusLibraryPath = join(shippedRecipesFolder, '..', 'images', 'node', 'root', perlLibraryFolder, 'status.pl');
   return new Map([...recipePrograms, ['status.pl', readFileSync(statusLibraryPath, 'utf8')]]);
 }
 
 /**
  * Adapts the current recipe to a lab whose nodes run the image of an earlier version:
  * - That image may lack helper programs, so each script embeds the programs that it needs.
- * - The nodes still have the old service scripts. The status scripts run regularly, so they get code that updates those
- *   scripts.
- * @param old the lab's own version
+ * - The nodes still have the old service scripts. The status scripts run regularly, so they get code that updates the
+ *   service scripts.
+ * @param oldRecipe the version that the lab was deployed with
  */
 export function adaptRecipeToOldImage(
-  current: RecipeFile,
-  old: Pick<RecipeFile, 'services'>,
+  currentRecipe: RecipeFile,
+  oldRecipe: Pick<RecipeFile, 'services'>,
   programs: HelperPrograms,
 ): RecipeFile {
-  const services = current.services.map((service) => ({ ...service, run: withPrograms(service.run, programs) }));
-  const databases = current.databases.map((database) => {
-    const oldService = old.services.find(({ name }) => name === database.service);
+  const services = currentRecipe.services.map((service) => ({ ...service, run: embedPrograms(service.run, programs) }));
+  const databases = currentRecipe.databases.map((database) => {
+    const oldService = oldRecipe.services.find(({ name }) => name === database.service);
     const currentService = services.find(({ name }) => name === database.service);
-    const update =
-      oldService && currentService && oldService.run !== currentService.run
-        ? [buildServiceUpdate(currentService.name, oldService.run, currentService.run)]
-        : [];
-    return { ...database, status: [...update, withPrograms(database.status, programs)].join('\n') };
+    const hasServiceScriptChanged =
+      oldService !== undefined && currentService !== undefined && oldService.run !== currentService.run;
+    const updateScripts = hasServiceScriptChanged
+      ? [buildServiceUpdate(currentService.name, oldService.run, currentService.run)]
+      : [];
+    return { ...database, status: [...updateScripts, embedPrograms(database.status, programs)].join('\n') };
   });
-  return { ...current, services, databases, data: current.data && { ...current.data, programs } };
+  return { ...currentRecipe, services, databases, data: currentRecipe.data && { ...currentRecipe.data, programs } };
 }
 
 /**
@@ -82,23 +80,23 @@ function buildServiceUpdate(name: string, oldScript: BashScript, currentScript: 
 /** Finds the programs that a script mentions, and transitively those that they mention. */
 function findMentionedPrograms(script: BashScript, programs: HelperPrograms): HelperPrograms {
   const mentionedPrograms = new Map<string, string>();
-  const texts = [script];
-  // The loop also visits the programs that it appends to `texts`.
-  for (const text of texts)
+  const textsToSearch = [script];
+  // The loop also visits the programs that it appends.
+  for (const text of textsToSearch)
     for (const word of text.split(/[^\w.-]+/)) {
       const program = mentionedPrograms.has(word) ? undefined : programs.get(word);
       if (program === undefined) continue;
       mentionedPrograms.set(word, program);
-      texts.push(program);
+      textsToSearch.push(program);
     }
   return mentionedPrograms;
 }
 
 /**
- * Prepends shell code to a script that unpacks the programs it needs, unless an earlier run has done so. It is safe for
+ * Prepends shell code to a script that unpacks the programs it needs, unless they are already unpacked. It is safe for
  * scripts of several users to run at once.
  */
-function withPrograms(script: BashScript, programs: HelperPrograms): BashScript {
+function embedPrograms(script: BashScript, programs: HelperPrograms): BashScript {
   // One here-document for each program. The image's library folder is removed from quoted paths, so that Perl finds the
   // unpacked libraries through `PERL5LIB`.
   const writeCommands = [...findMentionedPrograms(script, programs)].map(
@@ -107,8 +105,8 @@ function withPrograms(script: BashScript, programs: HelperPrograms): BashScript 
   );
   if (writeCommands.length === 0) return script;
   const hash = createHash('sha256').update(writeCommands.join()).digest('hex').slice(0, 12);
-  // Unpack into a temporary folder, and rename that. If another run wins the race, use its folder (`-O`: owned by this
-  // user).
+  // Unpack into a temporary folder, and rename that. If another script wins the race, use its folder (`-O`: owned by
+  // this user).
   return [
     `programs=\${TMPDIR:-/tmp}/quorate-programs-$UID-${hash}`,
     'if [ ! -O "$programs" ]; then new=$(mktemp -d); trap \'rm -rf "$new"\' EXIT',

@@ -16,25 +16,26 @@ import { MachineVolumes } from './volumes.ts';
 
 /**
  * The entry point of the owner process, the daemon that runs all virtual machines:
- * `vm-owner.js STATE CACHE BUILT-AT BUILD`. It serves the Docker API on a socket in the folder STATE, and holds the
- * software switches and the connections to the machines. It exits when no machine runs and no client is connected. If
- * it is killed, the machines keep running, and the next client starts it again.
+ * `vm-owner.js STATE CACHE BUILT-AT BUILD`. BUILT-AT and BUILD identify the build of Quorate. It serves the Docker API
+ * on a socket in the folder STATE, and holds the software switches and the connections to the machines. It exits when
+ * no machine runs and no client is connected. If it is killed, the machines keep running, and the next client starts it
+ * again.
  */
-const [, , stateDir = '', cacheDir = '', builtAt = '', build = ''] = process.argv;
+const [, , stateFolder = '', cacheFolder = '', builtAt = '', build = ''] = process.argv;
 /** The interval between checks of whether this process is still needed. */
 const idleCheckIntervalMs = 5000;
 
 process.umask(0o077);
-await mkdir(stateDir, { recursive: true });
+await mkdir(stateFolder, { recursive: true });
 // All paths are relative to this folder, since socket paths are limited to 107 bytes.
-process.chdir(stateDir);
+process.chdir(stateFolder);
 
-const folders = { state: stateDir, cache: cacheDir };
+const folders = { state: stateFolder, cache: cacheFolder };
 const kitFolder = getKitFolder(folders);
-let accelerator: Promise<Accelerator> | null = null;
+let cachedAccelerator: Promise<Accelerator> | null = null;
 const events = new OwnerEventStream();
 const savedNodes = new SavedNodes();
-// Networks and volumes refuse to be removed while in use, so each gets a function that lists its users.
+// Networks and volumes refuse to be removed while in use, so each gets a function that lists the nodes that use it.
 const networks: MachineNetworks = new MachineNetworks(events, (network) => listNodeNames((node) => node.uses(network)));
 const volumes: MachineVolumes = new MachineVolumes((volume) =>
   listNodeNames(({ stored }) => stored.volumes.some(({ name }) => name === volume)),
@@ -46,19 +47,19 @@ const nodes = new MachineNodes({
   saved: savedNodes,
   kit: kitFolder,
   keys: await loadOrCreateAgentKeys('keys.json'),
-  accelerator: () => (accelerator ??= findAccelerator(kitFolder)),
+  accelerator: () => (cachedAccelerator ??= findAccelerator(kitFolder)),
   imageFolder: (tag) => getImageDiskFolder(folders, tag),
 });
-const listNodeNames = (isUser: (node: MachineNodes['all'][number]) => boolean) =>
-  nodes.all.filter(isUser).map(({ stored }) => stored.name);
+const listNodeNames = (matches: (node: MachineNodes['all'][number]) => boolean) =>
+  nodes.all.filter(matches).map(({ stored }) => stored.name);
 
 await Promise.all([networks.open(), volumes.open(), savedNodes.open()]);
 await nodes.open();
 
-const commands = new ExecRegistry();
+const execRegistry = new ExecRegistry();
 const files = new MachineFileAccess(new StoppedFiles());
 const routes = buildOwnerRoutes({
-  commands,
+  commands: execRegistry,
   events,
   files,
   networks,
@@ -69,13 +70,14 @@ const routes = buildOwnerRoutes({
   version: { build, builtAt: Number(builtAt) },
   quit,
 });
-const server = createOwnerApiServer(routes, (id, socket, accept) => commands.start(id, socket, accept));
+const server = createOwnerApiServer(routes, (id, socket, accept) => execRegistry.start(id, socket, accept));
 await rm(ownerSocketName, { force: true });
 server.listen(ownerSocketName);
 
 setInterval(() => {
-  server.getConnections((_error, count) => {
-    if (count === 0 && nodes.all.every(({ machine }) => machine === null)) quit();
+  server.getConnections((_error, connectionCount) => {
+    const isIdle = connectionCount === 0 && nodes.all.every(({ machine }) => machine === null);
+    if (isIdle) quit();
   });
 }, idleCheckIntervalMs);
 

@@ -30,10 +30,11 @@ export interface ParsedMarkdown {
  * that is too deeply nested or too costly to parse.
  */
 export function parseMarkdown(text: string): ParsedMarkdown | ValidationProblem {
-  // Tidying cuts off Killercoda's actions and wraps lines of HTML. The walk below removes the wrappers again.
-  const tidy = tidyMarkdown(text);
-  if ('message' in tidy) return tidy;
-  const root = fromMarkdown(tidy.text, {
+  // Tidying removes Killercoda's actions, and wraps lines of HTML in markers that the walk below removes again.
+  const tidied = tidyMarkdown(text);
+  const isProblem = 'message' in tidied;
+  if (isProblem) return tidied;
+  const root = fromMarkdown(tidied.text, {
     extensions: [gfm({ singleTilde: false }), frontmatter(['yaml'])],
     mdastExtensions: [gfmFromMarkdown(), frontmatterFromMarkdown(['yaml'])],
   });
@@ -52,7 +53,7 @@ export function parseMarkdown(text: string): ParsedMarkdown | ValidationProblem 
     if ('children' in node) for (const child of node.children.toReversed()) stack.push([child, depth + 1]);
   }
   const closedTags = new Set([...text.matchAll(/<\/([a-z]\w*)\s*>/gi)].map(([, name = '']) => name.toLowerCase()));
-  return { root, lines: text.split('\n'), nodes, actions: tidy.actions, definitions, closedTags };
+  return { root, lines: text.split('\n'), nodes, actions: tidied.actions, definitions, closedTags };
 }
 
 /**

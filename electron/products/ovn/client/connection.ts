@@ -19,8 +19,7 @@ export const northboundSchemaName = 'OVN_Northbound';
 
 /**
  * Opens a test client's connection to a Northbound server over `stream`. The client writes, reads and cleans up its
- * series (numbered writes) through it. `mark` inserts the marker row of a series, without which `write` is refused and
- * returns false.
+ * series through it. A write is refused, and returns false, unless the marker row of its series exists.
  * @param address the server's address, for messages
  */
 export function connectOvsdb(
@@ -36,17 +35,17 @@ export function connectOvsdb(
     rows.parseTransactResults(await session.call('transact', [northboundSchemaName, ...operations], timeouts.request));
   return {
     mark: async (series) => void (await transact(rows.insertSeriesMarker(series))),
-    write: async (series, n) => {
+    write: async (series, writeNumber) => {
       try {
-        await transact(...rows.insertCanaryRow(series, n));
+        await transact(...rows.insertCanaryRow(series, writeNumber));
         return true;
       } catch (error) {
         if (rows.isSeriesMarkerMissing(error)) return false;
         throw error;
       }
     },
-    read: async (series, n) => {
-      const [selectResult] = await transact(rows.selectCanaryRow(series, n));
+    read: async (series, writeNumber) => {
+      const [selectResult] = await transact(rows.selectCanaryRow(series, writeNumber));
       return rows.getSelectedRows(selectResult).length > 0;
     },
     list: async () => {
@@ -60,7 +59,7 @@ export function connectOvsdb(
 
 /**
  * Monitors the server's `_Server` database, as OVN's clients do, and reports whether the server is the leader, a
- * follower or standalone.
+ * follower or standalone. Reports null if the server has no Northbound.
  */
 async function monitorRole(
   session: JsonRpcSession,

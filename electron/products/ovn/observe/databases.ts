@@ -22,6 +22,9 @@ import { listStoppedServerWarnings } from './stopped-servers.ts';
 type ReplicationWatch = RaftDatabaseWatch | SyncWatch;
 type Server = ReplicationWatch['sources'][number];
 
+/** Whether any server of a database has a session, through which its contents could be loaded. */
+const hasAnySession = ({ sources }: ReplicationWatch) => !sources.every(({ monitors }) => monitors === null);
+
 const connectionWarningCodes = [
   'replica/unreachable',
   'replica/behind',
@@ -37,32 +40,35 @@ const connectionWarningCodes = [
 export class OvnDatabases implements ObserverPart {
   readonly #raftWatches: readonly RaftDatabaseWatch[];
   readonly #syncWatches: readonly SyncWatch[];
-  readonly #watches: readonly ReplicationWatch[];
-  readonly #serviceStates: ServicePoller;
-  /** Each monitor of a database's tables (`watch`), with the replication watch of that database's servers. */
-  readonly #contents: { readonly watch: TablesWatch; readonly replicationWatch: ReplicationWatch }[] = [];
+  readonly #replicationWatches: readonly ReplicationWatch[];
+  readonly #servicePoller: ServicePoller;
+  readonly #contentMonitors: { readonly watch: TablesWatch; readonly replicationWatch: ReplicationWatch }[] = [];
 
   constructor(
     private readonly lab: ObservedLab,
-    { databases, sync, isClient }: OvnSources,
+    { databases, sync, isClient: isChassisOnly }: OvnSources,
     baseSurroundings: Omit<RaftWatchContext, 'isDiskFull'>,
   ) {
-    const files = databases.flatMap((one) => one.disk ?? one.file ?? []);
+    const getPathOnDatabaseDisk = ({ disk, file }: ObservedOvnDatabase) => disk ?? file;
+    const files = databases.flatMap((database) => getPathOnDatabaseDisk(database) ?? []);
     const disks = lab.openSources(
       (source) => new DiskSource(source, files),
-      ({ node }) => isClient?.(node) !== true,
+      ({ node }) => isChassisOnly?.(node) !== true,
     );
-    const isDiskFull = (node: string, { disk, file }: ObservedOvnDatabase) =>
-      disks.get(node)?.isFull(disk ?? file ?? '') === true;
+    const isDiskFull = (node: string, database: ObservedOvnDatabase) =>
+      disks.get(node)?.isFull(getPathOnDatabaseDisk(database) ?? '') === true;
     const options = { sockets: lab.sockets, now: lab.now, onChange: lab.reportChange, onConfirm: lab.reportUnchanged };
     const surroundings = { ...baseSurroundings, isDiskFull, linkDelay: () => lab.links.slowestMs };
-    const nodeAt = (address: string) => lab.nodes.findByAddress(address);
-    this.#raftWatches =
-      sync === undefined ? databases.map((one) => new RaftDatabaseWatch(one, { ...options, surroundings })) : [];
-    this.#syncWatches =
-      sync === undefined ? [] : databases.map((one) => new SyncWatch(one, { ...options, ...sync, nodeAt, isDiskFull }));
-    this.#serviceStates = lab.add(new ServicePoller(lab, []));
-    this.#watches = [...this.#raftWatches, ...this.#syncWatches];
+    const findNodeByAddress = (address: string) => lab.nodes.findByAddress(address);
+    const usesRaft = sync === undefined;
+    this.#raftWatches = usesRaft
+      ? databases.map((one) => new RaftDatabaseWatch(one, { ...options, surroundings }))
+      : [];
+    this.#syncWatches = usesRaft
+      ? []
+      : databases.map((one) => new SyncWatch(one, { ...options, ...sync, nodeAt: findNodeByAddress, isDiskFull }));
+    this.#servicePoller = lab.add(new ServicePoller(lab, []));
+    this.#replicationWatches = [...this.#raftWatches, ...this.#syncWatches];
   }
 
   /** Starts monitoring tables of a database. They stay empty if the lab does not have that database. */
@@ -70,18 +76,20 @@ export class OvnDatabases implements ObserverPart {
     id: ObservedOvnDatabase['id'],
     tables: TableRequests,
   ): { readonly watch: TablesWatch; readonly socket: string } {
-    const replicationWatch = this.#watches.find(({ database }) => database.id === id);
+    const replicationWatch = this.#replicationWatches.find(({ database }) => database.id === id);
     const watch = new TablesWatch(replicationWatch?.database.name ?? '', tables, this.lab.reportChange);
-    if (replicationWatch !== undefined) this.#contents.push({ watch, replicationWatch });
+    if (replicationWatch !== undefined) this.#contentMonitors.push({ watch, replicationWatch });
     return { watch, socket: replicationWatch?.database.socket ?? '' };
   }
 
   views(): readonly DatabaseView[] {
-    return this.#watches.map((one) => one.view());
+    return this.#replicationWatches.map((one) => one.view());
   }
 
   listServers(node: string): readonly Server[] {
-    return this.#watches.flatMap(({ sources }): readonly Server[] => sources).filter((server) => server.node === node);
+    return this.#replicationWatches
+      .flatMap(({ sources }): readonly Server[] => sources)
+      .filter((server) => server.node === node);
   }
 
   /** Whether the Raft servers of this node were never started, and no other node has one that responds. */
@@ -94,21 +102,22 @@ export class OvnDatabases implements ObserverPart {
 
   /** Whether the initial poll of a server on this node is still in progress (see `NodeSources.asking`). */
   asking(node: string): boolean {
-    return this.#watches.some((one) => one.asking(node));
+    return this.#replicationWatches.some((one) => one.asking(node));
   }
 
   /** Returns the warnings about all databases: the general ones, then those of Raft, then those of active-backup. */
   warnings(hasPersisted: HasPersisted, findQuote: FindQuote): readonly Warning[] {
     const lab = this.lab.request.name;
-    const isMember = (node: string) => this.#raftWatches.some((raft) => getQuorum(raft.view()).voting.includes(node));
+    const isWorkingVoter = (node: string) =>
+      this.#raftWatches.some((raft) => getQuorum(raft.view()).voting.includes(node));
     return [
-      ...this.#watches.flatMap((one) =>
-        listOvsdbWarnings({ lab, database: one.view(), server: one.database, isMember }, hasPersisted),
+      ...this.#replicationWatches.flatMap((one) =>
+        listOvsdbWarnings({ lab, database: one.view(), server: one.database, isMember: isWorkingVoter }, hasPersisted),
       ),
       ...this.#raftWatches.flatMap((raft) => [
         ...raft.warnings(),
         ...listStoppedServerWarnings(
-          { lab, database: raft.view(), server: raft.database, serviceStates: this.#serviceStates, findQuote },
+          { lab, database: raft.view(), server: raft.database, serviceStates: this.#servicePoller, findQuote },
           hasPersisted,
         ),
       ]),
@@ -122,7 +131,7 @@ export class OvnDatabases implements ObserverPart {
    */
   #withQuote(warning: Warning, findQuote: FindQuote): Warning {
     const { code, node, database: id } = warning;
-    const watch = this.#watches.find(({ database }) => database.id === id);
+    const watch = this.#replicationWatches.find(({ database }) => database.id === id);
     const log = watch?.database.log;
     if (node === undefined || watch === undefined || log === undefined || !connectionWarningCodes.includes(code))
       return warning;
@@ -136,13 +145,13 @@ export class OvnDatabases implements ObserverPart {
 
   /** Passes the lab's current nodes to the replication watches, which open or close their connections accordingly. */
   follow(nodes: readonly WatchedNode[]): void {
-    for (const one of this.#watches) one.nodes(nodes);
+    for (const one of this.#replicationWatches) one.nodes(nodes);
   }
 
   /** Refreshes the databases after a change, and chooses again from which node their contents are read. */
   react(): void {
-    for (const one of this.#watches) one.refresh();
-    for (const { watch, replicationWatch } of this.#contents) {
+    for (const one of this.#replicationWatches) one.refresh();
+    for (const { watch, replicationWatch } of this.#contentMonitors) {
       const servers = replicationWatch instanceof SyncWatch ? replicationWatch.readable : replicationWatch.sources;
       watch.choose(this.lab.nodes.preferConnected<Server>(servers));
     }
@@ -152,17 +161,13 @@ export class OvnDatabases implements ObserverPart {
   get settled(): boolean {
     return (
       this.lab.nodes.running.every((node) => this.listServers(node).every(({ settled }) => settled)) &&
-      // The contents have loaded, or no server responds from which they could be loaded.
-      this.#contents.every(
-        ({ watch, replicationWatch }) =>
-          watch.loaded || replicationWatch.sources.every(({ monitors }) => monitors === null),
-      ) &&
+      this.#contentMonitors.every(({ watch, replicationWatch }) => watch.loaded || !hasAnySession(replicationWatch)) &&
       this.#syncWatches.every((sync) => sync.measured) &&
       this.#raftWatches.every((raft) => raft.isJudged)
     );
   }
 
   close(): void {
-    for (const one of this.#watches) one.close();
+    for (const one of this.#replicationWatches) one.close();
   }
 }

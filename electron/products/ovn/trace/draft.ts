@@ -1,8 +1,7 @@
 import type { TraceHop } from '../../../../shared/network/trace.ts';
 
 /**
- * A hop of a packet trace, described as if the packet had reached it. `stops` says whether the packet ends here, or
- * may.
+ * A hop of a packet trace, described as if the packet had reached it. `stops` says whether the packet ends at this hop.
  */
 export type HopDraft = Omit<TraceHop, 'state'> & { readonly stops: boolean | 'maybe' };
 
@@ -10,15 +9,16 @@ export type HopDraft = Omit<TraceHop, 'state'> & { readonly stops: boolean | 'ma
 export const emptyHopFields = { node: null, inPort: null, outPort: null, stage: null, matched: [] } as const;
 
 /**
- * Turns drafts into hops: those before the first that stops the packet are passed, that one is dropped or unknown, and
- * the rest are not reached.
+ * Turns drafts into hops. The first draft that stops the packet, or may do so, becomes `dropped` or `unknown`. The ones
+ * before it become `passed`, and the ones after it `unreached`.
  */
 export function finaliseHops(drafts: readonly HopDraft[]): readonly TraceHop[] {
   const stopIndex = drafts.findIndex(({ stops }) => stops !== false);
   return drafts.map(({ stops, ...hop }, index) => {
     if (stopIndex === -1 || index < stopIndex) return { ...hop, state: 'passed' };
     if (index === stopIndex) return { ...hop, state: stops === 'maybe' ? 'unknown' : 'dropped' };
-    // The text of a working port says that it receives the packet, which is untrue here. A fault's text stays.
+    // The text of a working port says that it receives the packet, which is untrue for an unreached one. Other texts
+    // stay.
     const isWorkingPort = hop.kind === 'port' && stops === false;
     return { ...hop, state: 'unreached', text: isWorkingPort ? 'Not reached' : hop.text };
   });

@@ -16,7 +16,7 @@ const databaseCreationMs = 6000;
  * Adds the probes' results to a database view. `hasPersisted` tells whether a named condition has lasted for a given
  * time.
  */
-type ApplyProbes = (
+type AddProbeResults = (
   database: DatabaseView,
   servers: readonly PostgresServerFacts[],
   hasPersisted: HasPersisted,
@@ -26,26 +26,25 @@ type ApplyProbes = (
  * Starts probing each PostgreSQL server as the lab's clients would use it.
  * @returns a function that adds the probes' results to the database view
  */
-export function watchPostgresClients(lab: ObservedLab, clients: PostgresClientProfile): ApplyProbes {
+export function watchPostgresClients(lab: ObservedLab, clients: PostgresClientProfile): AddProbeResults {
   let servers: readonly PostgresServerFacts[] = [];
   let primary: string | null = null;
-  let isSetUp = false;
+  let isReadyToProbe = false;
   const findReport = (node: string | null) => servers.find((one) => one.node.name === node)?.report ?? null;
   // By default, a client can run on any node with a replica, even if its server is stopped.
   const canRunOn = (node: string) =>
     clients.canRunOn?.(node) ??
     servers.some((one) => one.node.name === node && (one.answers || one.absence === 'stopped'));
-  // Whether no other node that is running and connected can run the client.
-  const isAlone = (server: string) =>
+  const isOnlyClientNode = (server: string) =>
     !servers.some(
       ({ node: { name, state, detached } }) =>
         name !== server && state === 'running' && detached.length === 0 && canRunOn(name),
     );
-  const applyProbes = probeClients(lab, {
+  const applyGenericProbes = probeClients(lab, {
     getAddress: ({ node, address }) => {
-      if (!isSetUp || address === null) return null;
+      if (!isReadyToProbe || address === null) return null;
       // If no other node can run the client, it runs on the server's own node.
-      return clients.useLoopback === true && isAlone(node) ? 'tcp:127.0.0.1:5432' : `tcp:${address}`;
+      return clients.useLoopback === true && isOnlyClientNode(node) ? 'tcp:127.0.0.1:5432' : `tcp:${address}`;
     },
     attempt: createClientAttempt(clients),
     explain: (failure) => {
@@ -56,24 +55,25 @@ export function watchPostgresClients(lab: ObservedLab, clients: PostgresClientPr
     },
     canRunOn,
   });
-  return (database, facts, hasPersisted) => {
-    servers = facts;
+  return (database, latestServers, hasPersisted) => {
+    servers = latestServers;
     primary = getQuorum(database).leader;
-    // Do not probe before the clients' database exists, or every new lab would have an error in its log. A missing
-    // database only counts once it should exist: when another node is set up, which happens after its creation, or when
-    // a single server has had enough time.
+    // Probing starts once the clients' database exists, because earlier probes would put errors in the log of every new
+    // lab. It also starts once that database should exist: another node is set up, or a single server has had enough
+    // time.
     const databases = findReport(primary)?.databases;
     const hasClientDatabase = () => databases?.some(({ name }) => name === clients.name) === true;
     const isOtherNodeSetUp = () => servers.some(({ node }) => node.name !== primary && canRunOn(node.name));
     const isSingleServerOverdue = () => servers.length === 1 && hasPersisted('no database', databaseCreationMs);
-    isSetUp ||= databases !== undefined && (hasClientDatabase() || isOtherNodeSetUp() || isSingleServerOverdue());
-    return deduplicateRefusals(applyProbes(database), primary);
+    isReadyToProbe ||=
+      databases !== undefined && (hasClientDatabase() || isOtherNodeSetUp() || isSingleServerOverdue());
+    return deduplicateRefusals(applyGenericProbes(database), primary);
   };
 }
 
 /**
  * Marks a primary that refuses clients, and drops the warnings of standbys that refuse with the same error as the
- * primary. Roles and databases are replicated, so those have the same cause.
+ * primary. Roles and databases are replicated, so these refusals have the same cause.
  */
 function deduplicateRefusals({ database, warnings }: ProbedDatabase, primary: string | null): ProbedDatabase {
   const primaryError = warnings.find(({ node, code }) => node === primary && code === 'client/refused')?.quote?.text;

@@ -7,25 +7,24 @@
    * part, such as the header or a port's row) gets a focusable button.
    */
   interface Props {
-    placed: PlacedFigure;
+    placedFigure: PlacedFigure;
     scale: number;
-    /** The id of the selected object. */
-    selected: string | null;
+    /** The id of the selected switch, router or port. */
+    selectedId: string | null;
     /** The key of the diagram's only tab stop. */
-    focused: string | null;
+    tabStopKey: string | null;
   }
-  let { placed, scale, selected, focused }: Props = $props();
+  let { placedFigure, scale, selectedId, tabStopKey }: Props = $props();
 
-  const figure = $derived(placed.draw(scale));
+  const figure = $derived(placedFigure.draw(scale));
   const mainTarget = $derived(figure.targets[0]);
-  /**
-   * Whether to outline the whole figure as selected. A box without its rows is also outlined if one of its ports is
-   * selected.
-   */
-  const isOutlined = $derived((figure.targets.length === 1 ? placed.ids : mainTarget.ids).includes(selected ?? ''));
+  const showsPortRows = $derived(figure.targets.length !== 1);
+  /** The objects whose selection outlines the whole figure. They include its ports if those have no rows of their own. */
+  const outliningIds = $derived(showsPortRows ? mainTarget.ids : placedFigure.ids);
+  const isOutlined = $derived(outliningIds.includes(selectedId ?? ''));
 </script>
 
-{#snippet drawn(shapes: readonly SvgShape[])}
+{#snippet renderShapes(shapes: readonly SvgShape[])}
   {#each shapes as { tag, attributes, text, hop }, index (index)}
     <svelte:element
       this={tag}
@@ -40,10 +39,17 @@
 {/snippet}
 
 <!-- picture.svelte handles clicks and keys, using the `data-` attributes. -->
-<g class={placed.kind} data-select={mainTarget.ids[0]} data-key={mainTarget.key} style:--scale={Math.min(scale, 8)}>
+<g
+  class={placedFigure.kind}
+  data-select={mainTarget.ids[0]}
+  data-key={mainTarget.key}
+  style:--scale={Math.min(scale, 8)}
+>
   {#if isOutlined}<path class="halo" d={figure.outline} />{/if}
   {#if figure.clickPath !== undefined}<path class="reach" d={figure.clickPath} />{/if}
-  <g aria-hidden="true">{@render drawn([...figure.shapes, ...figure.targets.flatMap(({ shapes }) => shapes)])}</g>
+  <g aria-hidden="true">
+    {@render renderShapes([...figure.shapes, ...figure.targets.flatMap(({ shapes }) => shapes)])}
+  </g>
   {#if isOutlined}<path class="outline" d={figure.outline} />{/if}
   {#each figure.targets as { key, ids, name, bounds } (key)}
     <rect
@@ -52,9 +58,9 @@
       rx="4"
       {...bounds}
       role="button"
-      tabindex={key === focused ? 0 : -1}
+      tabindex={key === tabStopKey ? 0 : -1}
       aria-label={name}
-      aria-pressed={ids.includes(selected ?? '')}
+      aria-pressed={ids.includes(selectedId ?? '')}
       data-select={ids[0]}
       data-key={key}
     >

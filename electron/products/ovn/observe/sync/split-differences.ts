@@ -17,44 +17,44 @@ export function describeSplitDifferences(comparer: PairwiseComparer, nodes: read
   );
   if (pairs.length === 0 || pairs.some(({ diff }) => diff === null)) return null;
   /**
-   * Returns the rows of `node` that are missing on `other`. A row is the same object in all comparisons, so rows can be
-   * compared by identity.
+   * Returns the rows that `holdingNode` has and `lackingNode` lacks. A row is the same object in all comparisons, so
+   * rows can be compared by identity.
    */
-  const listMissingRows = (other: string, node: string): readonly OvsdbRowDigest[] =>
+  const listMissingRows = (lackingNode: string, holdingNode: string): readonly OvsdbRowDigest[] =>
     pairs.flatMap(({ a, b, diff }) => {
-      // `missing` has the rows that only `a` has, and `surplus` those that only `b` has.
-      if (a === node && b === other) return diff?.missing ?? [];
-      if (a === other && b === node) return diff?.surplus ?? [];
+      const { missing: onlyOnA = [], surplus: onlyOnB = [] } = diff ?? {};
+      if (a === holdingNode && b === lackingNode) return onlyOnA;
+      if (a === lackingNode && b === holdingNode) return onlyOnB;
       return [];
     });
   // The rows of each node that all other nodes lack.
   const uniqueRowsByNode = new Map(
     nodes.map((node) => {
-      const [first = [], ...remaining] = nodes
+      const [missingOnFirst = [], ...missingOnRest] = nodes
         .filter((other) => other !== node)
         .map((other) => listMissingRows(other, node));
-      return [node, first.filter((row) => remaining.every((rows) => rows.includes(row)))];
+      return [node, missingOnFirst.filter((row) => missingOnRest.every((rows) => rows.includes(row)))];
     }),
   );
   // The rows that this node lacks although several others have them.
   const listSharedRowsMissingOn = (node: string) =>
-    distinct(
+    deduplicateRows(
       nodes.flatMap((other) =>
         listMissingRows(node, other).filter((row) => uniqueRowsByNode.get(other)?.includes(row) === false),
       ),
     );
-  const changed = distinct(pairs.flatMap(({ diff }) => diff?.changed ?? []));
+  const changedRows = deduplicateRows(pairs.flatMap(({ diff }) => diff?.changed ?? []));
   const formatSection = (label: string, rows: readonly OvsdbRowDigest[]) =>
     rows.length === 0 ? [] : [`${label}: ${describeOvsdbRows(rows)}.`];
-  const parts = [
+  const sections = [
     ...nodes.flatMap((node) => formatSection(`Only on ${node}`, uniqueRowsByNode.get(node) ?? [])),
     ...nodes.flatMap((node) => formatSection(`Missing on ${node}`, listSharedRowsMissingOn(node))),
-    ...formatSection('Different', changed),
+    ...formatSection('Different', changedRows),
   ];
-  return parts.length === 0 ? 'They still have the same rows.' : parts.join(' ');
+  return sections.length === 0 ? 'They still have the same rows.' : sections.join(' ');
 }
 
 /** Removes duplicates of a row that several replicas have, identifying it by its name or else its contents. */
-function distinct(rows: readonly OvsdbRowDigest[]): readonly OvsdbRowDigest[] {
+function deduplicateRows(rows: readonly OvsdbRowDigest[]): readonly OvsdbRowDigest[] {
   return [...new Map(rows.map((row) => [`${row.table} ${row.name === '' ? row.digest : row.name}`, row])).values()];
 }

@@ -6,8 +6,8 @@ import { connectPinned, connectUnix } from './streams.ts';
 import { fingerprint } from './x509.ts';
 
 /**
- * Lists the servers of MicroOVN's cluster database in order of preference: the member's own, then the last known
- * voters, then the others.
+ * Lists the servers of MicroOVN's cluster database in order of preference: the member's own if it is in the Raft
+ * cluster, then the last known voters, then the others.
  */
 export function listDatabaseSources({
   identity,
@@ -16,15 +16,21 @@ export function listDatabaseSources({
   trustedMembers,
 }: LocalMember): readonly DatabaseSource[] {
   const pinnedCertificates = { fingerprint: fingerprint(identity.cluster.certificate), client: identity.cluster };
-  const rank = (role: string) => ['voter', 'PENDING', 'spare', 'stand-by'].indexOf(role);
+  const connectTimeoutMs = 1500;
+  const rolesByPreference = ['voter', 'PENDING', 'spare', 'stand-by'];
+  const rank = (role: string) => rolesByPreference.indexOf(role);
   const remoteSources = trustedMembers
     .filter(({ name }) => name !== identity.name)
     .sort((a, b) => rank(a.role) - rank(b.role))
     .map(({ name, address }) => ({
       name,
       isLocal: false,
-      open: () => connectPinned(bareAddress(address), CLIENT_PORT, pinnedCertificates, 1500),
+      open: () => connectPinned(bareAddress(address), CLIENT_PORT, pinnedCertificates, connectTimeoutMs),
     }));
-  if (server.mode !== 'raft') return remoteSources;
-  return [{ name: 'this node', isLocal: true, open: () => connectUnix(paths.databaseSocket, 1500) }, ...remoteSources];
+  const isLocalServerInRaftCluster = server.mode === 'raft';
+  if (!isLocalServerInRaftCluster) return remoteSources;
+  return [
+    { name: 'this node', isLocal: true, open: () => connectUnix(paths.databaseSocket, connectTimeoutMs) },
+    ...remoteSources,
+  ];
 }

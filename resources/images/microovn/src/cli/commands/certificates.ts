@@ -24,7 +24,7 @@ export const certificatesCommand: MicroOvnCommand = {
       flags: [
         { name: 'format', shorthand: 'f', kind: 'text', usage: 'Output `FORMAT`: text or json', defaultValue: 'text' },
       ],
-      run: list,
+      run: listCertificates,
     },
     {
       name: 'regenerate-ca',
@@ -39,7 +39,7 @@ export const certificatesCommand: MicroOvnCommand = {
       usage: 'CERTIFICATE',
       short: `Reissue a certificate of this member: ${CERTIFICATE_NAMES.join(', ')} or all`,
       args: oneArgOf([...CERTIFICATE_NAMES, 'all']),
-      run: reissue,
+      run: reissueCertificate,
     },
     {
       name: 'set-ca',
@@ -60,20 +60,23 @@ export const certificatesCommand: MicroOvnCommand = {
   ],
 };
 
-async function list({ daemon, flags, out }: MicroOvnInvocation): Promise<void> {
+async function listCertificates({ daemon, flags, out }: MicroOvnInvocation): Promise<void> {
   const format = flags.text('format');
   if (format !== 'text' && format !== 'json') throw new CommandError(`unknown output format specified: ${format}`);
   const memberCertificates = await daemon.call('GET /1.0/certificates');
   out(format === 'json' ? formatCertificatesJson(memberCertificates) : formatCertificatesText(memberCertificates));
 }
 
-async function reissue({ daemon, args, out }: MicroOvnInvocation): Promise<void> {
+async function reissueCertificate({ daemon, args, out }: MicroOvnInvocation): Promise<void> {
   const name = CERTIFICATE_NAMES.find((candidate) => candidate === args[0]) ?? 'all';
   try {
     out(formatReissueResult(await daemon.call('PUT /1.0/certificates/:name', { params: { name } })));
   } catch (thrown) {
-    const refused = thrown instanceof DaemonError && thrown.status === 400;
-    throw prefixCommandError(thrown, refused ? 'command failed: failed to reissue certificate: ' : 'command failed: ');
+    const wasRefused = thrown instanceof DaemonError && thrown.status === 400;
+    throw prefixCommandError(
+      thrown,
+      wasRefused ? 'command failed: failed to reissue certificate: ' : 'command failed: ',
+    );
   }
 }
 
@@ -82,15 +85,16 @@ async function reissue({ daemon, args, out }: MicroOvnInvocation): Promise<void>
  * the files of `--cert` and `--key`.
  */
 async function readAuthorityFromFlags({ flags, readAll }: MicroOvnInvocation): Promise<CertificateAuthority> {
-  const [cert, key] = [flags.text('cert'), flags.text('key')];
-  const hasFileFlag = cert !== '' || key !== '';
+  const [certificateFile, keyFile] = [flags.text('cert'), flags.text('key')];
+  const hasFileFlag = certificateFile !== '' || keyFile !== '';
   const usesBothOrNeither = flags.bool('combined') === hasFileFlag;
   if (usesBothOrNeither) {
     throw new CommandError('you must use --combined xor (--key and --cert)');
   }
   if (flags.bool('combined')) return splitPem(await readAll());
-  if (cert === '' || key === '') throw new CommandError('you must use either both or none of --key and --cert');
-  return readAuthority(cert, key);
+  if (certificateFile === '' || keyFile === '')
+    throw new CommandError('you must use either both or none of --key and --cert');
+  return readAuthority(certificateFile, keyFile);
 }
 
 /**
@@ -104,19 +108,22 @@ export async function readAuthority(certificateFile: string, keyFile: string): P
   };
 }
 
-async function readText(file: string, what: string): Promise<string> {
+async function readText(file: string, contentName: string): Promise<string> {
   try {
     return await readFile(file, 'utf8');
   } catch (thrown) {
     const code = thrown instanceof Error && 'code' in thrown ? String(thrown.code) : '';
-    const reasons = new Map([
+    const reasonsByErrorCode = new Map([
       ['ENOENT', 'no such file or directory'],
       ['EACCES', 'permission denied'],
       ['EISDIR', 'is a directory'],
     ]);
-    throw new CommandError(`failed to read ${what} file: open ${file}: ${reasons.get(code) ?? code}`, {
-      cause: thrown,
-    });
+    throw new CommandError(
+      `failed to read ${contentName} file: open ${file}: ${reasonsByErrorCode.get(code) ?? code}`,
+      {
+        cause: thrown,
+      },
+    );
   }
 }
 
