@@ -22,11 +22,11 @@ const readyTimeoutMs = 30_000;
  * Checks whether a fault is applied on the sending node rather than the receiving one. Frames can only be delayed or
  * throttled at the sender, and the tunnels of a userspace datapath bypass all firewall rules at the receiver.
  */
-const isAtSender = ({ delayMs, rateKbit, network }: LabLink): boolean =>
+const isAppliedAtSender = ({ delayMs, rateKbit, network }: LabLink): boolean =>
   delayMs > 0 || rateKbit !== undefined || network === 'underlay';
 
 /** Returns the name of the node whose sidecar applies a fault. */
-export const getFaultHolder = (link: LabLink): string => (isAtSender(link) ? link.from : link.to);
+export const getFaultHolder = (fault: LabLink): string => (isAppliedAtSender(fault) ? fault.from : fault.to);
 
 const storedLinksSchema = v.pipe(
   v.string(),
@@ -36,52 +36,56 @@ const storedLinksSchema = v.pipe(
 
 /** Parses the link faults that an engine stores as JSON. Returns null if the text is missing or malformed. */
 export function parseStoredLinks(text: string | undefined): readonly LabLink[] | null {
-  const links = v.safeParse(storedLinksSchema, text);
-  return links.success ? (links.output as LabLink[]) : null;
+  const faults = v.safeParse(storedLinksSchema, text);
+  return faults.success ? (faults.output as LabLink[]) : null;
 }
 
 /** Returns the faults that have not expired. */
-export const filterUnexpiredLinks = (links: readonly LabLink[], now = Date.now()): readonly LabLink[] =>
-  links.filter(({ until = Infinity }) => until > now);
+export const filterUnexpiredLinks = (faults: readonly LabLink[], now = Date.now()): readonly LabLink[] =>
+  faults.filter(({ until: expiresAt = Infinity }) => expiresAt > now);
 
 /**
  * Builds the `quorate-links` command for the faults of one node, and lists the capabilities that its sidecar needs.
  * @throws LabError 'input/invalid' if a peer has no address
  */
 export function buildLinkProgram(
-  links: readonly LabLink[],
+  faults: readonly LabLink[],
   lab: Pick<FoundResources, 'nodes' | 'networks'>,
 ): Pick<SidecarSpec, 'command' | 'needs'> {
-  // A link names its network by role, e.g. `mgmt`.
+  // A fault names its network by role, e.g. `mgmt`.
   const getPeerAddress = (name: string, role: string) => {
     const peer = lab.nodes.find((candidate) => candidate.node === name);
     const network = lab.networks.find(({ labels }) => labels[labelKeys.role] === role);
-    const address = peer && parseAddressLabel(peer.labels)[network?.name ?? ''];
+    const address = peer === undefined ? undefined : parseAddressLabel(peer.labels)[network?.name ?? ''];
     if (address !== undefined) return address;
     throw new LabError('input/invalid', `${name} has no address in the network ${role}.`, { field: 'network' });
   };
   // One argument for each fault, e.g. `to=172.28.0.12,delay=100`. Values that are absent or 0 are left out.
-  const faultArguments = links.map((link) => {
-    const { from, to, network, loss, delayMs: delay, jitterMs: jitter, rateKbit: rate, port, until } = link;
-    const peer = isAtSender(link) ? `to=${getPeerAddress(to, network)}` : `from=${getPeerAddress(from, network)}`;
-    const values = Object.entries({ loss, delay, jitter, rate, port, until }).filter(([, value = 0]) => value !== 0);
-    return [peer, ...values.map(([name, value]) => `${name}=${value}`)].join(',');
+  const faultArguments = faults.map((fault) => {
+    const { from, to, network, loss, delayMs: delay, jitterMs: jitter, rateKbit: rate, port, until } = fault;
+    const peerOption = isAppliedAtSender(fault)
+      ? `to=${getPeerAddress(to, network)}`
+      : `from=${getPeerAddress(from, network)}`;
+    const nonZeroOptions = Object.entries({ loss, delay, jitter, rate, port, until }).filter(
+      ([, value = 0]) => value !== 0,
+    );
+    return [peerOption, ...nonZeroOptions.map(([name, value]) => `${name}=${value}`)].join(',');
   });
   return {
     command: ['quorate-links', ...faultArguments],
     // Only faults at the sender need a tun device.
-    needs: ['net-admin', 'net-raw', ...(links.some(isAtSender) ? (['tun'] as const) : [])],
+    needs: ['net-admin', 'net-raw', ...(faults.some(isAppliedAtSender) ? (['tun'] as const) : [])],
   };
 }
 
 /**
  * Waits until `quorate-links` prints `ready`, which means that its faults are in effect. Then sends the program the
- * current time in epoch milliseconds, the unit of each fault's expiry (`until`).
+ * current time in epoch milliseconds, because faults expire by this machine's clock, and the engine's clock may differ.
  * @throws LabError 'engine/refused' with the program's output
  */
-export function waitForLinkProgram(program: AttachedProcess, node: string, links: readonly LabLink[]): Promise<void> {
+export function waitForLinkProgram(program: AttachedProcess, node: string, faults: readonly LabLink[]): Promise<void> {
   let output = '';
-  const fix = links.some(isAtSender)
+  const fix = faults.some(isAppliedAtSender)
     ? 'Delays, rates and faults of an underlay need Linux 5.16; cuts and loss in the management network need 5.13.'
     : 'Cuts and loss need Linux 5.13 with nftables.';
   const createError = (message: string, options = {}) =>
@@ -116,7 +120,7 @@ export function addLinksToNetworks(
     const nodeNames = new Set(nodes.filter((node) => node.lab === lab).map(({ node }) => node));
     const labFaults = storedFaults
       .filter((stored) => stored.lab === lab)
-      .flatMap(({ links }) => filterUnexpiredLinks(links));
+      .flatMap(({ links: faults }) => filterUnexpiredLinks(faults));
     const activeFaults = normaliseLinks(labFaults).filter(({ from, to }) => nodeNames.has(from) && nodeNames.has(to));
     return withNetworkLinks(network, listNetworkLinks(activeFaults, labels[labelKeys.role] ?? ''));
   });

@@ -20,24 +20,32 @@ const buildCheckReport = (failure, output) =>
   failure === null ? { files: [], outside: [], checks: 1 } : { files: [], outside: [{ name: failure, text: output }] };
 
 /**
+ * Whether a suite is a check, such as a linter, which runs beside the test suites.
+ * @param {import('./suites.mjs').Suite} suite
+ */
+const isCheck = (suite) => suite.beside;
+
+/**
  * The test runner behind `npm test` and the long test commands. It sets up what the selected suites need, runs all of
  * them even if one fails, prints the summary and sets the exit code.
  * - Test suites run one at a time. A suite that needs no node images does not wait for the images to be built.
- * - Checks such as linters (the suites with `beside`) run in parallel with the test suites.
+ * - Checks such as linters run in parallel with the test suites.
  * - At the end, each failed file of a suite with `retry` runs once more.
- * @param {readonly import('./suites.mjs').Suite[]} available
+ * @param {readonly import('./suites.mjs').Suite[]} availableSuites
  * @param {readonly string[]} args the user's arguments
  * @param {'suite' | 'part'} noun what the arguments name, for error messages
  */
-export async function runTests(available, args, noun) {
-  const { chosen: named, unknown } = choose(available, args);
+export async function runTests(availableSuites, args, noun) {
+  const { chosen: namedSuites, unknown: unknownNames } = choose(availableSuites, args);
   // A suite with an empty list of files has nothing left to run. A suite without a list runs all its files.
-  const chosen = named.filter(({ files }) => files?.length !== 0);
-  if (unknown.length > 0) {
-    say(`Unknown ${noun} "${unknown.join('", "')}". Available: "${listSuiteNames(available).join('", "')}".`);
+  const suitesToRun = namedSuites.filter(({ files }) => files?.length !== 0);
+  if (unknownNames.length > 0) {
+    say(
+      `Unknown ${noun} "${unknownNames.join('", "')}". Available: "${listSuiteNames(availableSuites).join('", "')}".`,
+    );
     process.exit(2);
   }
-  const needs = needsOf(chosen);
+  const needs = needsOf(suitesToRun);
   await setUp({ packages: needs.packages, engine: 'docker' }).catch(exitOnSetupError);
   rmSync(testOutputFolder, { recursive: true, force: true });
   mkdirSync(testOutputFolder, { recursive: true });
@@ -47,8 +55,8 @@ export async function runTests(available, args, noun) {
    * Set by Ctrl-C, to a promise that resolves when all programs have exited. The signal can arrive twice: from the
    * terminal and from npm.
    */
-  let stopped = null;
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => (stopped ??= stopAll()));
+  let pendingStop = null;
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => (pendingStop ??= stopAll()));
 
   // Resolves to the error of the image build, or to null if the build succeeded.
   const imageBuildError = buildImages(needs).then(
@@ -62,34 +70,37 @@ export async function runTests(available, args, noun) {
     if (result) resultsBySuite.set(suite, result);
   };
 
-  const pendingChecks = chosen.filter(({ beside }) => beside);
+  const pendingChecks = suitesToRun.filter(isCheck);
   // One worker per core takes checks from the list until it is empty.
   const checksFinished = Promise.all(
     Array.from({ length: availableParallelism() }, async () => {
-      while (!stopped && pendingChecks.length > 0) await runAndStoreResult(pendingChecks.shift());
+      while (!pendingStop && pendingChecks.length > 0) await runAndStoreResult(pendingChecks.shift());
     }),
   );
-  for (const suite of joinQueues(chosen)) {
-    // Checks (`beside`) are already running. A suite that needs images waits for the images, and is skipped if their
-    // build failed.
-    if (suite.beside || (suite.images !== undefined && (await imageBuildError)) || stopped) continue;
+  for (const suite of joinQueues(suitesToRun)) {
+    if (isCheck(suite)) continue;
+    const hasImageBuildFailed = suite.images !== undefined && (await imageBuildError);
+    if (hasImageBuildFailed || pendingStop) continue;
     await runAndStoreResult(suite);
   }
   await checksFinished;
 
   for (const [suite, result] of resultsBySuite) {
-    for (const { file, failed } of result.report.files) {
-      if (stopped || failed === 0 || !suite.retry) continue;
+    for (const { file, failed: failedCount } of result.report.files) {
+      if (pendingStop || failedCount === 0 || !suite.retry) continue;
       const retryResult = await runSuite(suite, `retry ${basename(file)}`, file);
       if (retryResult) result.report = withSecondRun(result.report, file, retryResult.report);
     }
   }
 
-  await stopped;
+  await pendingStop;
   const results = [...resultsBySuite.values()];
-  const error = await imageBuildError;
-  if (error && !stopped)
-    results.push({ suite: 'node images', report: { files: [], outside: [{ name: 'set-up', text: error.message }] } });
+  const buildError = await imageBuildError;
+  if (buildError && !pendingStop)
+    results.push({
+      suite: 'node images',
+      report: { files: [], outside: [{ name: 'set-up', text: buildError.message }] },
+    });
   const leftoverLabs = (needs.makesLabs ? listLabNames() : []).filter((lab) => !labsBefore.includes(lab));
   if (leftoverLabs.length > 0)
     say(
@@ -97,10 +108,10 @@ export async function runTests(available, args, noun) {
         'They may also be yours, or belong to another test run. If not, use `quorate destroy NAME`.',
     );
   const { text, last: countsLine, isGreen } = summary(results, root);
-  say(stopped ? `${text}\n\nStopped.` : text);
+  say(pendingStop ? `${text}\n\nStopped.` : text);
   // A suite that was stopped has no report, so the counts would leave out its tests.
-  if (!stopped) process.stdout.write(`\n${countsLine}\n`);
-  process.exitCode = isGreen && !stopped ? 0 : 1;
+  if (!pendingStop) process.stdout.write(`\n${countsLine}\n`);
+  process.exitCode = isGreen && !pendingStop ? 0 : 1;
 }
 
 /** Builds the node images that the suites need. @param {ReturnType<typeof needsOf>} needs */
@@ -124,29 +135,30 @@ function listLabNames() {
  * Runs a suite, or one of its files once more, and prints the result.
  * @param {import('./suites.mjs').Suite} suite
  * @param {string} label used in the output and in the names of report files
- * @param {string} [again] the path of the file to run once more
+ * @param {string} [fileToRetry] the path of the file to run once more
  * @returns {Promise<import('./summary.mjs').Result | null>} null if it was stopped
  */
-async function runSuite(suite, label, again) {
-  const { command, environment, report } = suite.run(label.replaceAll(' ', '-'), suite.files, again);
+async function runSuite(suite, label, fileToRetry) {
+  const { command, environment, report } = suite.run(label.replaceAll(' ', '-'), suite.files, fileToRetry);
   const title = `\n— ${label} —`;
   const startedAt = Date.now();
-  if (!suite.beside) say(title);
+  if (!isCheck(suite)) say(title);
   const { failure, output } = await runGroup(command, {
     cwd: root,
     env: { ...process.env, ...environment },
-    keep: suite.beside,
-    yields: suite.beside,
+    // The output of a check is captured, and it gets the lowest priority.
+    keep: isCheck(suite),
+    yields: isCheck(suite),
   });
   if (failure === 'stopped') return null;
   // A check prints its output in one piece, so that it is not mixed with that of the tests.
-  if (suite.beside) say(`${title}${output && '\n'}${output.trimEnd()}`);
+  if (isCheck(suite)) say(`${title}${output && '\n'}${output.trimEnd()}`);
   const result = {
     suite: suite.name,
     report: report ? readReport(report, failure) : buildCheckReport(failure, output),
   };
-  for (const { file, failed } of result.report.files)
-    if (failed === 0 && result.report.outside.length === 0) recordJournalPass(buildJournalEntry(file));
+  for (const { file, failed: failedCount } of result.report.files)
+    if (failedCount === 0 && result.report.outside.length === 0) recordJournalPass(buildJournalEntry(file));
   say(`${label}: ${describeCounts(countTestResults([result]))} (${((Date.now() - startedAt) / 1000).toFixed(1)} s)`);
   return result;
 }

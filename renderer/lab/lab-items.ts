@@ -44,21 +44,24 @@ export function buildLabMenuItems({
   recording,
 }: LabMenuDependencies): readonly MenuEntry[] {
   const words = labWords.lab;
-  const states = lab.liveView?.nodes.map((node) => node.state) ?? [];
+  const nodeStates = lab.liveView?.nodes.map((node) => node.state) ?? [];
+  const hasNodeToStart = nodeStates.some((state) => state === 'stopped' || state === 'created');
+  const hasNodeToStop = nodeStates.some((state) => state === 'running' || state === 'paused');
   const documents = lab.recipe?.documents;
+  const hasDocuments = documents !== undefined && appliesToSettings(documents, lab.liveView?.request.settings ?? {});
   return [
     ...actions.labItems(),
     { id: 'script', title: words.script, icon: Copy, run: () => onScript(lab.name) },
-    ...(documents === undefined || !appliesToSettings(documents, lab.liveView?.request.settings ?? {})
-      ? []
-      : [
+    ...(hasDocuments
+      ? [
           {
             id: 'documents',
             title: pageWords.documents.item(documents.title),
             icon: FileText,
             run: () => onDocuments(),
           },
-        ]),
+        ]
+      : []),
     ...walkthroughs,
     recording.isOn
       ? { id: 'record', title: pageWords.walkthrough.endRecording, icon: CircleStop, run: () => void recording.end() }
@@ -68,14 +71,14 @@ export function buildLabMenuItems({
       separator: true,
       title: words.startAll,
       icon: Play,
-      disabled: isSaving || !states.some((state) => state === 'stopped' || state === 'created'),
+      disabled: isSaving || !hasNodeToStart,
       run: () => void labTasks.start(lab.name),
     },
     {
       id: 'stop',
       title: words.stopAll,
       icon: Square,
-      disabled: isSaving || !states.some((state) => state === 'running' || state === 'paused'),
+      disabled: isSaving || !hasNodeToStop,
       run: () => void labTasks.stop(lab.name),
     },
     ...snapshots.map((item) => ({ ...item, icon: item.id === 'restore' ? History : Camera })),

@@ -46,28 +46,27 @@
 
   /**
    * The lab screen. It creates the lab's state, provides it as context, and assembles the headline strip, the canvas,
-   * the cards, the dock and the lab's dialogs. If the route asks for the lab's results, it shows those instead.
+   * the dock and the lab's dialogs. If the route asks for the lab's results, it shows those instead.
    *
-   * Here the *cards* are the panels at the right of the canvas: the incident, a run or drill, and the side panel. The
-   * *pane* is the column at the left with a walkthrough or a challenge. A dialog is open while its service holds a
-   * request or preset for it, which the dialog gets as `asked`.
+   * The *pane* at the left of the canvas has a walkthrough or a challenge. The *right column* has the incident, a run
+   * or drill, and the side panel.
    */
   interface Props {
     /** The name of the lab. It is read once, so another lab needs a new instance of this component. */
     lab: string;
     client: BackendClient;
-    onScript: (lab: string) => void;
+    onShowScript: (lab: string) => void;
     /** Opens the dialog with the files that the lab was created from, starting at `file`. */
-    onDocuments: (lab: string, recipe: RecipeCard, file?: string) => void;
-    /** The id of the run whose progress is shown in a card beside the canvas, or null. */
-    shownRun: string | null;
+    onShowDocuments: (lab: string, recipe: RecipeCard, file?: string) => void;
+    /** The id of the run whose progress is shown beside the canvas, or null. */
+    shownRunId: string | null;
     /** The id of the drill that is shown beside the canvas, or null. */
-    drill: string | null;
+    shownDrillId: string | null;
   }
-  let { lab: name, client, onScript, onDocuments, shownRun, drill }: Props = $props();
+  let { lab: labName, client, onShowScript, onShowDocuments, shownRunId, shownDrillId }: Props = $props();
 
   const shell = getShell();
-  const lab = untrack(() => new LabState(client, name, localStorage, (kind) => shell.stores.recipe(kind)));
+  const lab = untrack(() => new LabState(client, labName, localStorage, (kind) => shell.stores.recipe(kind)));
   setLab(lab);
   const services = new LabScreenServices(shell, lab);
   const {
@@ -75,8 +74,8 @@
     actions,
     drills,
     tests,
-    nodeTasks: tasks,
-    breaks,
+    nodeTasks,
+    breaks: breakState,
     origin: labOrigin,
     menus,
     keys,
@@ -97,16 +96,22 @@
   const route = $derived(shell.router.route);
   const contextMenu = $derived(menus.open);
   const isResultsRoute = $derived('view' in route);
-  /** The run that gets a card. A run that the walkthrough started gets none. */
-  const runId = $derived(shownRun === null || walkthrough.ownsRun(shownRun) ? null : shownRun);
+  /** The run in the right column. A run that the walkthrough started is not shown there. */
+  const runId = $derived(shownRunId === null || walkthrough.ownsRun(shownRunId) ? null : shownRunId);
   const hasPane = $derived(walkthrough.view !== null || challenge.view !== null);
-  const hasRun = $derived(runId !== null || drills.drill !== null);
-  /** The incident to show. It is hidden while the card of a run that is changing the lab explains what happens. */
-  const incident = $derived(hasRun && lab.liveView?.runId !== null ? null : services.incident.incident);
-  const hasCards = $derived(hasRun || services.hasPanel || (incident !== null && !services.incident.isFolded));
+  const showsRunOrDrill = $derived(runId !== null || drills.drill !== null);
+  /** Whether the lab has a view, and no run is changing it. */
+  const isLabIdle = $derived(lab.liveView?.runId === null);
+  /** Whether the lab was destroyed, or does not exist. */
+  const isLabGone = $derived(lab.end !== null);
+  /** The incident to show. It is hidden while a shown run changes the lab, because that run explains what happens. */
+  const incident = $derived(showsRunOrDrill && !isLabIdle ? null : services.incident.incident);
+  const hasRightColumn = $derived(
+    showsRunOrDrill || services.hasPanel || (incident !== null && !services.incident.isFolded),
+  );
   /**
-   * Whether the lab's setup is unfinished or its recipe is unreadable. The side panel is then opened, because only that
-   * panel says how to continue. This is false while the lab is being changed, and during a walkthrough or challenge.
+   * Whether the lab's setup is unfinished or its recipe is unreadable. This is false while the lab is being changed,
+   * and during a walkthrough or challenge.
    */
   const isUnfinished = $derived(
     lab.liveView?.runId === null &&
@@ -118,29 +123,29 @@
         lab.recipeNotes.problem !== undefined),
   );
   /** The entries of the menu under the lab's name. */
-  const items = $derived(
+  const labMenuItems = $derived(
     buildLabMenuItems({
       lab,
       actions,
-      snapshots: buildSnapshotMenuItems(shell, name, lab.liveView?.runId !== null),
-      onScript,
+      snapshots: buildSnapshotMenuItems(shell, labName, !isLabIdle),
+      onScript: onShowScript,
       onDocuments: showDocuments,
       labTasks: services.labTasks,
       recording,
       walkthroughs: lab.liveView === null ? [] : walkthroughTasks.menu(lab.liveView),
-      isSaving: shell.stores.findSnapshotRun(name) !== undefined,
+      isSaving: shell.stores.findSnapshotRun(labName) !== undefined,
     }),
   );
 
   onMount(() => {
-    const stop = lab.watch();
+    const stopWatching = lab.watch();
     return () => {
-      stop();
+      stopWatching();
       dock.dispose();
       services.network.close();
     };
   });
-  // Each of these keeps one service up to date for as long as the screen is shown.
+  // Each of these effects belongs to one service, and runs for as long as the screen is shown.
   $effect(actions.watch);
   $effect(services.captures.watch);
   $effect(services.writing.watch);
@@ -153,8 +158,8 @@
   $effect(challenge.watch);
   $effect(challenge.openShell);
   $effect(firstStepsState.openShell);
-  $effect(() => (drill === null ? undefined : drills.follow(drill)));
-  // Opens the lab's side panel while its setup is unfinished, and closes that panel afterwards.
+  $effect(() => (shownDrillId === null ? undefined : drills.follow(shownDrillId)));
+  // While the setup is unfinished, the lab's side panel is open, because only that panel says how to continue.
   $effect(() => {
     if (!isUnfinished) return;
     untrack(() => {
@@ -172,7 +177,7 @@
   $effect(() =>
     shell.actions.offer(
       () => [
-        ...buildLabPaletteActions(lab, dock, tasks, actions, services),
+        ...buildLabPaletteActions(lab, dock, nodeTasks, actions, services),
         ...services.links.actions(),
         ...services.network.actions(),
         ...services.captures.actions(),
@@ -180,12 +185,12 @@
         ...tests.actions(),
         ...(lab.liveView === null ? [] : walkthroughTasks.labActions(lab.liveView)),
       ],
-      name,
+      labName,
     ),
   );
 
   function showDocuments(file?: string): void {
-    if (lab.recipe !== undefined) onDocuments(name, lab.recipe, file);
+    if (lab.recipe !== undefined) onShowDocuments(labName, lab.recipe, file);
   }
 </script>
 
@@ -199,33 +204,33 @@
   {#if walkthrough.view !== null}<Pane view={walkthrough.view} {walkthrough} />
   {:else if challenge.view !== null}<ChallengePane view={challenge.view} {challenge} />{/if}
 {/snippet}
-{#snippet firstSteps()}<FirstSteps steps={firstStepsState} {tasks} />{/snippet}
+{#snippet firstSteps()}<FirstSteps steps={firstStepsState} tasks={nodeTasks} />{/snippet}
 {#snippet canvas()}
   <Stage
-    onAddNode={() => void tasks.addMember()}
+    onAddNode={() => void nodeTasks.addMember()}
     onOpenShell={services.openShell}
-    onMenu={(node, at) => menus.openNode(node, at)}
+    onOpenNodeMenu={(node, at) => menus.openNode(node, at)}
   >
-    {#if incident !== null && !hasCards}<IncidentLine {incident} />{/if}
+    {#if incident !== null && !hasRightColumn}<IncidentLine {incident} />{/if}
   </Stage>
 {/snippet}
 {#snippet recorder()}<Recorder drill={drills.drill} />{/snippet}
-{#snippet dockPlace()}<Dock {dock} {recorder} />{/snippet}
-{#snippet cards()}
+{#snippet dockArea()}<Dock {dock} {recorder} />{/snippet}
+{#snippet rightColumn()}
   {#if incident !== null}<IncidentCard {incident} />{/if}
-  {#if drills.drill !== null}<DrillPanel drill={drills.drill} {drills} {tasks} />
+  {#if drills.drill !== null}<DrillPanel drill={drills.drill} drillTasks={drills} {nodeTasks} />
   {:else if runId !== null}
-    <ActionRun {runId} {lab} onShell={services.openShell} isInWalkthrough={walkthrough.view !== null} />
+    <ActionRun {runId} {lab} onOpenTerminal={services.openShell} isInWalkthrough={walkthrough.view !== null} />
   {/if}
   {#if services.hasPanel}
     <Side
-      {tasks}
+      tasks={nodeTasks}
       {actions}
       origin={labOrigin}
-      breakMenu={breaks}
+      breakMenu={breakState}
       onOpenShell={services.openShell}
       onRunCommand={services.typeInto}
-      onFinishDeploy={(from) => void services.labTasks.finish(name, from)}
+      onFinishDeploy={(from) => void services.labTasks.finish(labName, from)}
       onOpenDocument={showDocuments}
     />
   {/if}
@@ -236,28 +241,28 @@
     A walkthrough can replace its lab with a new one. Its pane reports that, so the notice for a destroyed lab is
     suppressed meanwhile.
   -->
-  {#if lab.end !== null && !isResultsRoute && !(walkthrough.isWorking && lab.liveView !== null)}<Ended />{/if}
+  {#if isLabGone && !isResultsRoute && !(walkthrough.isWorking && lab.liveView !== null)}<Ended />{/if}
   {#if route.page === 'lab' && route.view === 'results'}
     <Results
-      lab={name}
+      lab={labName}
       id={route.result}
-      {...tests.isOffered && lab.end === null ? { onRunAgain: (result) => tests.open(getPresetForResult(result)) } : {}}
+      {...tests.isOffered && !isLabGone ? { onRunAgain: (result) => tests.open(getPresetForResult(result)) } : {}}
     />
-  {:else if lab.end === null || lab.liveView !== null}
+  {:else if !isLabGone || lab.liveView !== null}
     <Strip>
       {#if lab.liveView?.concealed !== true}<WritingSwitch />{/if}
     </Strip>
     <LabLayout
       pane={hasPane ? pane : null}
-      above={firstStepsState.isShown && !hasPane ? firstSteps : null}
+      topRow={firstStepsState.isShown && !hasPane ? firstSteps : null}
       {canvas}
-      cards={hasCards ? cards : null}
-      dock={dockPlace}
-      isDockLow={dock.isCompact}
+      rightColumn={hasRightColumn ? rightColumn : null}
+      dock={dockArea}
+      dockFitsContent={dock.isCompact}
     />
   {/if}
   <Highlight {walkthrough} />
-  <LabBar {services} labMenuItems={items} />
+  <LabBar {services} {labMenuItems} />
   {#if actions.requestedAction !== null}
     {#key actions.requestedAction}<ActionDialog requested={actions.requestedAction} tasks={actions} />{/key}
   {/if}

@@ -32,16 +32,18 @@ export async function loadFullReport(
 
 /** Returns the sentences below a result's title. Empty while the report is still loading (`report` is null). */
 export function describeReportLead(result: ResultEntry, report: FullResultReport | null): string {
-  const { stop } = result;
-  // `stop` says how the run ended early. Without a cause, Quorate itself was killed.
-  if (stop !== undefined && stop.how !== 'cancelled') return stop.cause ?? words.stop.killed;
+  const { stop: earlyEnd } = result;
+  // Without a cause, Quorate itself was killed.
+  if (earlyEnd !== undefined && earlyEnd.how !== 'cancelled') return earlyEnd.cause ?? words.stop.killed;
   if (report === null || result.figures === null) return '';
   const { drill, proof, experiment } = report;
   if (drill !== undefined) return words.drill.lead(drill.fault, drill.target.node, drill.database, drill.canary.from);
   if (proof !== undefined) return words.proof.claim(proof.headline);
-  // If the report is missing, a note says that only the figures are stored.
-  if (experiment === undefined)
-    return result.kind === 'experiment' || report.steps === undefined ? words.onlyFigures : '';
+  if (experiment === undefined) {
+    const isReportMissing = result.kind === 'experiment' || report.steps === undefined;
+    return isReportMissing ? words.onlyFigures : '';
+  }
   const firstFinding = experiment.verdict === 'unknown' ? [] : listExperimentFindings(experiment).slice(0, 1);
-  return [`${describeExperimentVerdict(experiment)?.replace(/\.$/, '') ?? ''}.`, ...firstFinding].join(' ');
+  const verdictWithoutFullStop = describeExperimentVerdict(experiment)?.replace(/\.$/, '') ?? '';
+  return [`${verdictWithoutFullStop}.`, ...firstFinding].join(' ');
 }

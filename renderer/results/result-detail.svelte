@@ -32,62 +32,70 @@
   /**
    * The right half of the Results page for a stored result. It loads the full report, and offers to save it, to compare
    * it or to run the test again.
-   * The body is the comparison while Compare… is active, and otherwise the report for the result's kind. A result's
-   * `figures` are the few numbers that are stored in its list entry, or null if its run produced none.
+   *
+   * A result's *figures* are the few numbers in its list entry. They are null if its run produced none.
    */
   interface Props {
     row: ResultRow;
     /** The result. Another result needs a new instance of this component. */
     result: ResultEntry;
     /** The list entries of all labs. */
-    all: readonly ResultRow[];
+    allRows: readonly ResultRow[];
     /** The lab in whose screen the result is shown, or null on the page of all labs. */
     lab: string | null;
     onRunAgain: ((result: ResultEntry) => void) | undefined;
   }
-  let { row, result, all, lab, onRunAgain }: Props = $props();
+  let { row, result, allRows, lab, onRunAgain }: Props = $props();
 
-  /** The maximum number of earlier runs listed under "The same test before". Compare… shows all of them. */
+  /** The maximum number of earlier runs that are listed below a report. */
   const maxEarlierRuns = 5;
   const shell = getShell();
   const { client, stores } = shell;
   let isComparing = $state(false);
 
   /**
-   * A key that changes when the report must be reloaded. A report grows until its run ends, and when a drill's node is
-   * brought back.
+   * A key that changes when the report must be reloaded. A report grows until its run ends, and again when the node of
+   * a drill is repaired.
    */
   const reloadKey = $derived(JSON.stringify([result, stores.runs?.some((run) => run.lab === result.lab)]));
-  // The request must repeat only when `reloadKey` changes. So the condition, which is never true, reads `reloadKey`,
-  // and `untrack` hides all other dependencies.
-  const loaded = trackLatestResponse(() => (reloadKey === '' ? null : untrack(() => loadFullReport(client, result))));
-  const report = $derived(loaded.value);
+  // Reload only when `reloadKey` changes. The key is never empty: the test only makes it a dependency, while `untrack`
+  // hides all others.
+  const reportResponse = trackLatestResponse(() =>
+    reloadKey === '' ? null : untrack(() => loadFullReport(client, result)),
+  );
+  const report = $derived(reportResponse.value);
+  /** The report's drill, if it got as far as injecting its fault (at the time `at`). */
+  const injectedDrill = $derived(report?.drill?.at != null ? report.drill : null);
   /** The results of the same kind that have figures, including this one. */
   const sameKindResults = $derived(
     (stores.results ?? []).filter(({ kind, figures }) => kind === result.kind && figures !== null),
   );
   /** The figures of all drills, for the CSV file. Empty unless this result is a drill. */
-  const drills = $derived(sameKindResults.flatMap((entry) => (entry.kind === 'drill' ? (entry.figures ?? []) : [])));
+  const allDrillFigures = $derived(
+    sameKindResults.flatMap((entry) => (entry.kind === 'drill' ? (entry.figures ?? []) : [])),
+  );
   const runsOfSameTest = $derived([result, ...listEarlierRuns(result, sameKindResults, maxEarlierRuns)]);
   /** The heading of the comparison, or null if this result cannot be compared. */
-  const comparison = $derived.by(() => {
+  const comparisonHeading = $derived.by(() => {
     if (result.figures === null || sameKindResults.length < 2) return null;
     if (result.kind === 'drill') return { title: words.drill.all, lead: words.drill.allLead };
     return result.kind === 'experiment'
       ? { title: words.experiment.comparison, lead: words.experiment.sameAxis }
       : null;
   });
-  const activeComparison = $derived(isComparing ? comparison : null);
+  const activeComparisonHeading = $derived(isComparing ? comparisonHeading : null);
 </script>
 
-{#snippet before()}
+{#snippet earlierRuns()}
   {#if runsOfSameTest.length > 1}
-    {@const texts = listDistinguishingTraits(runsOfSameTest).map((traits) => traits.join(', ') || words.noValue)}
+    {@const differenceTexts = listDistinguishingTraits(runsOfSameTest).map(
+      (traits) => traits.join(', ') || words.noValue,
+    )}
     <Part title={words.before.title}>
       <RunsTable
         accessibleName={words.before.title}
         results={runsOfSameTest}
-        detailColumn={[words.before.differs, texts]}
+        detailColumn={[words.before.differs, differenceTexts]}
         openResultId={result.id}
         {lab}
       />
@@ -103,19 +111,19 @@
 
 <Sheet
   {row}
-  title={activeComparison?.title}
-  summary={activeComparison?.lead ?? describeResult(result).lead ?? describeReportLead(result, report)}
-  figures={activeComparison === null ? describeResult(result).figures : []}
+  title={activeComparisonHeading?.title}
+  summary={activeComparisonHeading?.lead ?? describeResult(result).lead ?? describeReportLead(result, report)}
+  figures={activeComparisonHeading === null ? describeResult(result).figures : []}
 >
   {#snippet actions()}
     <Menu
       label={words.save.menu}
       kind="plain"
-      items={report === null ? [] : buildSaveMenuItems(shell, result, report, drills)}
+      items={report === null ? [] : buildSaveMenuItems(shell, result, report, allDrillFigures)}
     >
       {#snippet trigger()}<Icon icon={Download} />{words.save.menu}<Icon icon={ChevronDown} size={14} />{/snippet}
     </Menu>
-    {#if comparison !== null}
+    {#if comparisonHeading !== null}
       <Button onclick={() => (isComparing = !isComparing)}>
         {isComparing ? words.compare.back : words.compare.open}
       </Button>
@@ -124,23 +132,23 @@
       <Button icon={RotateCw} onclick={() => onRunAgain(result)}>{words.again}</Button>
     {/if}
   {/snippet}
-  {#if loaded.error !== null}<Failure error={loaded.error} />{/if}
-  {#if activeComparison !== null}<Compare {result} {sameKindResults} listRows={all} {lab} />
-  {:else if report?.drill?.at != null}<DrillReport drill={report.drill} earlierResults={before} {steps} />
-  {:else if report?.proof !== undefined}<ProofReport proof={report.proof} earlierResults={before} {steps} />
+  {#if reportResponse.error !== null}<Failure error={reportResponse.error} />{/if}
+  {#if activeComparisonHeading !== null}<Compare {result} {sameKindResults} listRows={allRows} {lab} />
+  {:else if injectedDrill !== null}<DrillReport drill={injectedDrill} earlierResults={earlierRuns} {steps} />
+  {:else if report?.proof !== undefined}<ProofReport proof={report.proof} earlierResults={earlierRuns} {steps} />
   {:else if report?.experiment !== undefined}<ExperimentReport
       view={report.experiment}
-      earlierResults={before}
+      earlierResults={earlierRuns}
       {steps}
     />
   {:else if result.kind === 'incident'}<IncidentReport incident={result.figures} />
   {:else if result.kind === 'challenge' && report !== null}<ChallengeEnding
       causes={result.figures.causes}
-      typed={report.typed ?? []}
+      typedCommands={report.typed ?? []}
     />
   {:else if result.kind === 'writing'}<WritingReport session={result.figures} results={stores.results ?? []} {lab} />
   {:else if report?.traffic !== undefined}<Part title={words.capture.traffic}>
       <TrafficTable conversations={report.traffic} isOnPage />
     </Part>
-  {:else if report !== null}{@render before()}{@render steps()}{/if}
+  {:else if report !== null}{@render earlierRuns()}{@render steps()}{/if}
 </Sheet>

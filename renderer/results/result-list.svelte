@@ -11,7 +11,7 @@
   import { resultWords } from './words.ts';
 
   interface Filter {
-    /** Whether the results of all labs are listed. */
+    /** Whether the results of all labs are listed, and not only those of `lab`. */
     readonly showsAll: boolean;
     /** The only kind to list, or null for all kinds. */
     readonly kind: ResultRowKind | null;
@@ -29,8 +29,9 @@
 
   const { router } = getShell();
   const words = resultWords.list;
-  // `resultWords.kinds` has two names for each kind: the singular, then the plural.
   const kinds = Object.keys(resultWords.kinds) as readonly ResultRowKind[];
+  const getSingularName = (rowKind: ResultRowKind) => resultWords.kinds[rowKind][0];
+  const getPluralName = (rowKind: ResultRowKind) => resultWords.kinds[rowKind][1];
   /** The current minute, so that the day headings are recomputed once a minute instead of every second. */
   const minute = $derived(Math.floor(secondsClock.now / 60_000));
   const days = $derived(groupRowsByDay(rows, minute * 60_000));
@@ -38,24 +39,24 @@
   const formatHourAndMinute = (at: number) => (at === 0 ? '' : formatTimeOfDay(at).slice(0, 'HH:MM'.length));
   /** The row that the Tab key focuses: the selected row if it is listed, and otherwise the first row. */
   const tabStopId = $derived(rows.some(({ id }) => id === shownId) ? shownId : rows[0]?.id);
-  let list = $state<HTMLElement | null>(null);
+  let listElement = $state<HTMLElement | null>(null);
 
-  const findLink = (id: string | undefined) =>
-    [...(list?.querySelectorAll('a') ?? [])].find((link) => link.dataset['id'] === id);
-  $effect(() => findLink(shownId)?.scrollIntoView({ block: 'nearest' }));
+  const findRowAnchor = (id: string | undefined) =>
+    [...(listElement?.querySelectorAll('a') ?? [])].find((anchor) => anchor.dataset['id'] === id);
+  $effect(() => findRowAnchor(shownId)?.scrollIntoView({ block: 'nearest' }));
 
   /**
    * Moves through the list with the arrow keys, Home and End. The list is a single tab stop, because it can have
    * hundreds of rows.
    */
-  function onkeydown(event: KeyboardEvent, from: ResultRow): void {
-    const index = rows.indexOf(from);
+  function onkeydown(event: KeyboardEvent, focusedRow: ResultRow): void {
+    const index = rows.indexOf(focusedRow);
     const targetIndex = { ArrowDown: index + 1, ArrowUp: index - 1, Home: 0, End: rows.length - 1 }[event.key];
     const row = targetIndex === undefined ? undefined : rows[targetIndex];
     if (row === undefined) return;
     event.preventDefault();
     router.replace(resultsRoute(lab, row.id));
-    findLink(row.id)?.focus();
+    findRowAnchor(row.id)?.focus();
   }
 </script>
 
@@ -74,16 +75,16 @@
     >
       <option value={null}>{words.allKinds}</option>
       {#each kinds as optionKind (optionKind)}<option value={optionKind}>
-          {resultWords.kinds[optionKind][1]}
+          {getPluralName(optionKind)}
         </option>{/each}
     </select>
   </div>
-  <div class="days" bind:this={list}>
+  <div class="days" bind:this={listElement}>
     {#each days as [day, dayRows] (day)}
       <h2>{day}</h2>
       <ul>
         {#each dayRows as row (row.id)}
-          {@const about = [resultWords.kinds[row.kind][0], row.subject, row.labText].filter((part) => part !== '')}
+          {@const subtitleParts = [getSingularName(row.kind), row.subject, row.labText].filter((part) => part !== '')}
           <li>
             <a
               href={formatRouteHash(resultsRoute(lab, row.id))}
@@ -97,7 +98,7 @@
               </span>
               <span class="title"><Unbroken text={row.title} /></span>
               <time>{formatHourAndMinute(row.at)}</time>
-              <span class="about"><Unbroken text={about.join(' · ')} /></span>
+              <span class="about"><Unbroken text={subtitleParts.join(' · ')} /></span>
             </a>
           </li>
         {/each}

@@ -20,18 +20,20 @@
     row: ResultRow;
     snapshot: Snapshot;
     /** Whether the snapshot's lab was destroyed. */
-    isGone: boolean;
+    isLabDestroyed: boolean;
     onRemoved: () => Promise<void>;
   }
-  let { row, snapshot, isGone, onRemoved }: Props = $props();
+  let { row, snapshot, isLabDestroyed, onRemoved }: Props = $props();
 
   const words = resultWords.snapshot;
   const tasks = new SnapshotTasks(getShell());
-  const { lab, nodes, bytes, takenAt, recipeTitle, complete } = $derived(snapshot);
-  let isRestoring = $state(false);
+  const { lab, nodes, bytes, takenAt, recipeTitle, complete: isComplete } = $derived(snapshot);
+  let isRestoreButtonBusy = $state(false);
 
-  const lead = $derived(
-    complete ? [words.lead(lab), ...(isGone ? [words.gone(lab)] : [])].join(' ') : pageWords.snapshots.interrupted,
+  const summary = $derived(
+    isComplete
+      ? [words.lead(lab), ...(isLabDestroyed ? [words.gone(lab)] : [])].join(' ')
+      : pageWords.snapshots.interrupted,
   );
   const figures = $derived([
     { name: words.figures.taken, value: formatTimeAgo(secondsClock.now - takenAt) },
@@ -42,9 +44,9 @@
   async function restore(): Promise<void> {
     // Mark the button busy only if the lab is gone. Otherwise a confirmation opens, and the button must stay enabled so
     // that the focus can return to it.
-    isRestoring = isGone;
+    isRestoreButtonBusy = isLabDestroyed;
     await tasks.restore(snapshot);
-    isRestoring = false;
+    isRestoreButtonBusy = false;
   }
 
   async function remove(): Promise<void> {
@@ -52,12 +54,12 @@
   }
 </script>
 
-<Sheet {row} summary={lead} figures={complete ? figures : []}>
+<Sheet {row} {summary} figures={isComplete ? figures : []}>
   {#snippet actions()}
     <Button onclick={() => void remove()}>{words.remove}</Button>
-    {#if complete}
-      <Button icon={History} busy={isRestoring} onclick={() => void restore()}>
-        {isGone ? words.restoreLab : words.restore}
+    {#if isComplete}
+      <Button icon={History} busy={isRestoreButtonBusy} onclick={() => void restore()}>
+        {isLabDestroyed ? words.restoreLab : words.restore}
       </Button>
     {/if}
   {/snippet}

@@ -17,7 +17,7 @@
    */
   interface Props {
     runId: string;
-    step: string;
+    stepId: string;
     /** The index of the command within its step. */
     index: number;
     command: CommandView;
@@ -26,43 +26,39 @@
     /** Expands the command by default, for when its output is the result that the user wants. */
     showOutput: boolean;
     /** Marks the only command of its step. It is expanded by default, and has no status mark or duration of its own. */
-    alone: boolean;
+    isOnlyCommand: boolean;
   }
-  let { runId, step, index, command, showNode, showOutput, alone: isOnlyCommand }: Props = $props();
+  let { runId, stepId, index, command, showNode, showOutput, isOnlyCommand }: Props = $props();
   const shell = getShell();
   const maxUnclampedLength = 200;
   /** The command and its output with secrets unmasked. They are held only here, and only while they are shown. */
   let revealed = $state.raw<{ readonly line: string; readonly output: string } | null>(null);
-  /**
-   * Whether the user expanded or collapsed the command. Null until the user does either, in which case `open` below
-   * decides.
-   */
+  /** Whether the user expanded or collapsed the command. Null until the user does either. */
   let userExpanded = $state<boolean | null>(null);
-  /**
-   * Whether the command exited with an error that its step expects, because the step demonstrates that the command is
-   * refused.
-   */
+  /** Whether the command exited with an error, but still counts as done, because its step demonstrates a refusal. */
   const isExpectedFailure = $derived(command.state === 'done' && command.exitCode !== null && command.exitCode !== 0);
-  const open = $derived(
-    userExpanded ??
-      (isOnlyCommand || showOutput || isExpectedFailure || command.state === 'running' || command.state === 'failed'),
+  const isExpandedByDefault = $derived(
+    isOnlyCommand || showOutput || isExpectedFailure || command.state === 'running' || command.state === 'failed',
   );
+  const isExpanded = $derived(userExpanded ?? isExpandedByDefault);
   /**
    * Whether the command line is clamped to its first lines. This applies to a long command that was expanded
    * automatically, so that its output stays visible. A click shows all of it.
    */
-  const clamped = $derived(open && userExpanded === null && command.line.length > maxUnclampedLength);
+  const isClamped = $derived(isExpanded && userExpanded === null && command.line.length > maxUnclampedLength);
+  const isFullyExpanded = $derived(isExpanded && !isClamped);
 
   async function toggleSecret(): Promise<void> {
     if (revealed !== null) revealed = null;
     else {
-      revealed = (await shell.attempt(shell.client.call('run.reveal', { runId, step, command: index }))) ?? null;
+      revealed =
+        (await shell.attempt(shell.client.call('run.reveal', { runId, step: stepId, command: index }))) ?? null;
       userExpanded = true;
     }
   }
-  const line = $derived(revealed?.line ?? command.line);
+  const commandLine = $derived(revealed?.line ?? command.line);
   const output = $derived((revealed?.output ?? command.output).replace(/\n$/, ''));
-  const time = $derived(
+  const durationText = $derived(
     command.startedAt !== null && command.endedAt !== null
       ? formatPreciseDuration(command.endedAt - command.startedAt)
       : '',
@@ -71,8 +67,9 @@
    * An attachment that scrolls to the newest output, where the error is after a failure. The output of a successful
    * command is shown from its start.
    */
-  const scrollToEnd = (element: HTMLElement) => {
-    element.scrollTop = output.length > 0 && command.state !== 'done' ? element.scrollHeight : 0;
+  const scrollOutput = (element: HTMLElement) => {
+    const showsEnd = output.length > 0 && command.state !== 'done';
+    element.scrollTop = showsEnd ? element.scrollHeight : 0;
   };
   /** Whether the output looks like a table, whose lines must not wrap: some line starts with `+`, `|` or `----`. */
   const isTable = $derived(/^([+|]|-{4})/m.test(output));
@@ -84,13 +81,13 @@
     {#if showNode}<span class="on">{command.on}</span>{/if}
     <button
       class="text"
-      class:cut={!open}
-      class:clamped
-      aria-expanded={open && !clamped}
-      onclick={() => (userExpanded = clamped || !open)}
-      title={open && !clamped ? undefined : line}
+      class:cut={!isExpanded}
+      class:clamped={isClamped}
+      aria-expanded={isFullyExpanded}
+      onclick={() => (userExpanded = !isFullyExpanded)}
+      title={isFullyExpanded ? undefined : commandLine}
     >
-      <code><Unbroken text={line} /></code>
+      <code><Unbroken text={commandLine} /></code>
     </button>
     {#if command.hasSecret}
       <Button
@@ -101,7 +98,7 @@
         onclick={() => void toggleSecret()}
       />
     {/if}
-    {#if open}<CopyButton text={line} name="{words.common.copy} {command.line}" />{/if}
+    {#if isExpanded}<CopyButton text={commandLine} name="{words.common.copy} {command.line}" />{/if}
     {#if command.exitCode !== null && command.exitCode !== 0}
       {#if isExpectedFailure}
         <span class="exit expected" title={words.run.expectedExitWhy}>{words.run.expectedExit(command.exitCode)}</span>
@@ -109,9 +106,9 @@
         <span class="exit">{words.run.exit(command.exitCode)}</span>
       {/if}
     {/if}
-    {#if !isOnlyCommand}<time>{time}</time>{/if}
+    {#if !isOnlyCommand}<time>{durationText}</time>{/if}
   </div>
-  {#if open && output !== ''}
+  {#if isExpanded && output !== ''}
     <!-- A region that scrolls must be reachable by keyboard. -->
     <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
     <pre
@@ -120,7 +117,7 @@
       tabindex="0"
       role="group"
       aria-label={words.run.output(command.line)}
-      {@attach scrollToEnd}>{output}</pre>
+      {@attach scrollOutput}>{output}</pre>
   {/if}
 </div>
 

@@ -6,8 +6,8 @@ import { findMeasure, type Measure } from './units.ts';
 /** The unit and range that an option, a setting, a field or a key accepts. */
 export interface AmountSpec {
   /**
-   * The unit of the result, of the limits, and of a number without a unit: e.g. `ms`, `MiB`, `kbit` or `%`. A text that
-   * is no known unit, such as `replicas` or the empty string, means a plain count.
+   * The unit of the result, of `min` and `max`, and of a number that is written without a unit: e.g. `ms`, `MiB`,
+   * `kbit` or `%`. Any unknown unit, such as `replicas` or the empty string, means a plain count.
    */
   readonly unit: string;
   readonly min: number;
@@ -22,59 +22,55 @@ export interface AmountSpec {
 export interface AmountError {
   /** The rest of a sentence that begins with the value's name, e.g. `must be at most 600 s, not 11m`. */
   readonly reason: string;
-  /**
-   * Advice on how to write it. It never suggests a different amount than the one written, except the nearest limit for
-   * a plain count.
-   */
+  /** Advice on how to write the amount. It only suggests a different amount for a plain count that is out of range. */
   readonly fix?: string;
   /** The suggested value, if `fix` names only one. */
   readonly suggestion?: string;
 }
 
-const decimal = String.raw`(?:\d+(?:\.\d*)?|\.\d+)(?:e[-+]?\d+)?`;
+const decimalPattern = String.raw`(?:\d+(?:\.\d*)?|\.\d+)(?:e[-+]?\d+)?`;
 /** A number without a unit: decimal, hexadecimal, octal or binary. */
-const plainNumber = new RegExp(`^(?:[-+]?${decimal}|0x[\\da-f]+|0o[0-7]+|0b[01]+)$`, 'i');
+const plainNumberPattern = new RegExp(`^(?:[-+]?${decimalPattern}|0x[\\da-f]+|0o[0-7]+|0b[01]+)$`, 'i');
 /** One number with its unit, e.g. `1m` and then `30s` in `1m30s`. */
-const partPattern = new RegExp(`(${decimal})\\s*([^\\s\\d.,]+)\\s*`, 'giy');
+const partPattern = new RegExp(`(${decimalPattern})\\s*([^\\s\\d.,]+)\\s*`, 'giy');
 
 /** Longer texts are rejected, which bounds the time that the patterns take. */
 const maxTextLength = 64;
 
 /** Parses a number as YAML 1.2 does, e.g. `+5`, `.5`, `1e3` or `0x10`. NaN for any other text. */
 export const parseYamlNumber = (text: string): number =>
-  text.length <= maxTextLength && plainNumber.test(text) ? Number(text) : NaN;
+  text.length <= maxTextLength && plainNumberPattern.test(text) ? Number(text) : NaN;
 
-/** Whether a point could separate thousands, as in `1.000`, which would otherwise be read as 1. */
+/** Whether the text is a number such as `1.000`, in which the point could separate thousands. */
 export const hasThousandsSeparator = (text: string): boolean => /^[-+]?[1-9]\d{0,2}\.000$/.test(text);
 
 /**
  * Parses an amount: a number with or without a unit, e.g. `90`, `1m30s`, `1G` or `10 Mbit/s`. Returns its value in the
- * unit of `spec`, and never rounds. A *measure* is the kind of quantity that a unit belongs to, such as duration or
- * size; a plain count has none.
- * The result is an error if the text is unreadable, lacks a required unit, is ambiguous (`1.000`), is out of range, or
- * is not the required integer.
+ * unit of `spec`, and never rounds. Returns an error if the text is unreadable, lacks a required unit, is ambiguous
+ * (`1.000`), is out of range, or is not the required integer.
  */
 export function parseAmount(
-  given: string | number | boolean,
+  input: string | number | boolean,
   spec: AmountSpec,
 ): { readonly value: number } | AmountError {
   const { unit, min, max } = spec;
-  const text = toHalfWidth(String(given)).trim();
+  const text = toHalfWidth(String(input)).trim();
   const notInputPhrase = `not ${sanitiseInput(text)}`;
   const unitlessValue = parseYamlNumber(text);
   const value = Number.isNaN(unitlessValue) ? parseWithUnits(text, unit) : unitlessValue;
   if (!Number.isFinite(value)) return describeUnreadable(text, spec);
   const isUnitless = value === unitlessValue;
   if (spec.needsUnit && isUnitless && unitlessValue !== 0) return describeMissingUnit(text, spec);
-  // Where an integer is required, `1.000` could mean 1 or 1000, so it is rejected. The exception is a `spec` that has a
-  // unit, and for which 1000 is out of range. The text is then read as 1, since scripts print seconds with three
-  // decimals.
-  if (!spec.allowsFractions && hasThousandsSeparator(text) && (unit === '' || value * 1000 <= max))
+  // `1.000` could mean 1 or 1000. For an amount with a unit, it is read as 1 if 1000 is out of range, since scripts
+  // print seconds with three decimals.
+  const couldMeanThousands = hasThousandsSeparator(text) && (unit === '' || value * 1000 <= max);
+  if (!spec.allowsFractions && couldMeanThousands)
     return { reason: `must be ${describeInteger(unit)}, ${notInputPhrase}`, fix: `Use ${value * 1000} or ${value}` };
   if (value < min || value > max) {
-    const [side, limit] = value < min ? ['least', min] : ['most', max];
-    const why = `must be at ${side} ${formatAmount(limit, unit)}, ${notInputPhrase}`;
-    return findMeasure(unit) === null ? { reason: why, ...suggestValue(limit) } : { reason: why };
+    const [leastOrMost, limit] = value < min ? ['least', min] : ['most', max];
+    const reason = `must be at ${leastOrMost} ${formatAmount(limit, unit)}, ${notInputPhrase}`;
+    const isPlainCount = findMeasure(unit) === null;
+    return isPlainCount ? { reason, ...suggestValue(limit) } : { reason };
   }
   // The comparison with 0 turns -0 into 0.
   if (spec.allowsFractions || Number.isInteger(value)) return { value: value === 0 ? 0 : value };
@@ -89,8 +85,8 @@ export function parseAmount(
  * @param name the value's name in the message. Default: the field
  * @throws LabError 'input/invalid' with this field
  */
-export function requireAmount(given: string | number | boolean, spec: AmountSpec, field: string, name = field): number {
-  const result = parseAmount(given, spec);
+export function requireAmount(input: string | number | boolean, spec: AmountSpec, field: string, name = field): number {
+  const result = parseAmount(input, spec);
   if ('value' in result) return result.value;
   const { reason, ...advice } = result;
   throw new LabError('input/invalid', `\`${name}\` ${reason}.`, { field, ...advice });
@@ -110,7 +106,8 @@ export const parseOptionAmount = (option: string, text: string, spec: AmountSpec
  */
 export function formatAmount(value: number, unit: string): string {
   const measure = findMeasure(unit);
-  if (measure === null || Math.abs(value) < 1000) return `${value} ${unit}`.trim();
+  const isPlainCount = measure === null;
+  if (isPlainCount || Math.abs(value) < 1000) return `${value} ${unit}`.trim();
   const isBinary = (unitName: string) => unitName.endsWith('iB');
   // Days are not used, and binary units (MiB) are not mixed with decimal ones (MB).
   const inLargerUnit = measure.units
@@ -139,13 +136,13 @@ function parseWithUnits(text: string, unit: string): number {
     if (measure === null) return partUnit === unit ? 1 : NaN;
     return measure.getFactor(partUnit, unit) ?? NaN;
   };
-  const coversWholeText = parts.length > 0 && parts.map(([all]) => all).join('') === unsigned;
+  const coversWholeText = parts.length > 0 && parts.map(([partText]) => partText).join('') === unsigned;
   if (!coversWholeText || (parts.length > 1 && measure?.hasSums !== true)) return NaN;
   let [sum, previousFactor] = [0, Infinity];
   for (const [, number, partUnit = ''] of parts) {
     const factor = factorOf(partUnit);
-    // Written this way, the test also rejects an unknown unit, whose factor is NaN.
-    if (!(factor < previousFactor)) return NaN;
+    const isKnownUnit = !Number.isNaN(factor);
+    if (!isKnownUnit || factor >= previousFactor) return NaN;
     sum += Number(number) * factor;
     previousFactor = factor;
   }
@@ -157,14 +154,15 @@ function parseWithUnits(text: string, unit: string): number {
 function describeUnreadable(text: string, spec: AmountSpec): AmountError {
   const measure = findMeasure(spec.unit);
   const expectedKind = measure?.description ?? (spec.allowsFractions ? 'a number' : describeInteger(spec.unit));
-  const why = `must be ${expectedKind}, not ${text === '' ? 'empty' : `"${sanitiseInput(text)}"`}`;
+  const reason = `must be ${expectedKind}, not ${text === '' ? 'empty' : `"${sanitiseInput(text)}"`}`;
   // Suggest `1.5` for `1,5`. Nothing is suggested for `1,500`, where the comma can also separate thousands.
-  const withPoint = text.replace(/(?<=^\d+),(?=\d{1,2}(?![\d,]))/, '.');
-  if (withPoint !== text && 'value' in parseAmount(withPoint, spec)) return { reason: why, ...suggestValue(withPoint) };
-  return { reason: why, fix: measure === null ? 'Write it in digits.' : howToWrite(measure, spec) };
+  const withDecimalPoint = text.replace(/(?<=^\d+),(?=\d{1,2}(?![\d,]))/, '.');
+  if (withDecimalPoint !== text && 'value' in parseAmount(withDecimalPoint, spec))
+    return { reason, ...suggestValue(withDecimalPoint) };
+  return { reason, fix: measure === null ? 'Write it in digits.' : describeHowToWrite(measure, spec) };
 }
 
-function howToWrite({ units }: Measure, { unit, needsUnit }: AmountSpec): string {
+function describeHowToWrite({ units }: Measure, { unit, needsUnit }: AmountSpec): string {
   if (units.length === 1) return `Write a number, with or without ${unit}.`;
   return `Write a number with its unit: ${formatList(units, 'or')}.${needsUnit ? '' : ` A number alone is in ${unit}.`}`;
 }
@@ -172,11 +170,10 @@ function howToWrite({ units }: Measure, { unit, needsUnit }: AmountSpec): string
 /** Builds the error for a missing unit, which offers the same number with each unit that would be valid. */
 function describeMissingUnit(text: string, spec: AmountSpec): AmountError {
   const validSpellings = (findMeasure(spec.unit)?.units ?? [])
+    // Microseconds are not offered.
     .filter((unit) => unit !== 'us')
     .map((unit) => `${text}${unit}`)
-    .filter((one) => 'value' in parseAmount(one, spec));
-  const why = `must be a number with its unit, not "${sanitiseInput(text)}"`;
-  return validSpellings.length === 0
-    ? { reason: why }
-    : { reason: why, fix: `Write ${formatList(validSpellings, 'or')}.` };
+    .filter((spelling) => 'value' in parseAmount(spelling, spec));
+  const reason = `must be a number with its unit, not "${sanitiseInput(text)}"`;
+  return validSpellings.length === 0 ? { reason } : { reason, fix: `Write ${formatList(validSpellings, 'or')}.` };
 }

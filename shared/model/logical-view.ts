@@ -1,28 +1,29 @@
 import type { Observed } from './observed.ts';
 
+/** A port of a logical switch or router in OVN. */
 export interface LogicalPortView {
   /** Name of the port in OVN. */
   readonly name: string;
-  /** The name that its owner has given it in Neutron or Kubernetes. */
+  /** The name under which Neutron or Kubernetes knows the port. */
   readonly alias?: string;
-  /** Logical switch or router it belongs to. */
+  /** The name of the logical switch or router that the port belongs to. */
   readonly parent: string;
   /** Type in OVN, e.g. `router`, `localnet`. */
   readonly type: string;
-  /** As in the Northbound, e.g. `0a:00:00:00:00:01 10.0.0.2`. */
+  /** The addresses as the Northbound has them, e.g. `0a:00:00:00:00:01 10.0.0.2`. */
   readonly addresses: readonly string[];
-  /** The addresses that OVN has chosen for `dynamic`, e.g. `0a:00:00:00:00:01 10.0.0.2`. */
+  /** The addresses that OVN has assigned, if `addresses` has the keyword `dynamic`. */
   readonly dynamic?: string;
   /**
    * The router port that a switch port of type `router` is connected to (ovn-nb(5), `options:router-port`).
    * Missing for other types.
    */
   readonly peer?: string;
-  /** Its `options:requested-chassis`. No other chassis binds it. */
+  /** The only chassis that may bind the port (`options:requested-chassis`). */
   readonly asksFor?: string;
-  /** Its `options:iface-id-ver`. Only an interface with the same value binds it. */
+  /** Only an interface with this version binds the port (`options:iface-id-ver`). */
   readonly interfaceVersion?: string;
-  /** For a child of a trunk: the name of its parent port. */
+  /** For a subport of a VLAN trunk: the name of the trunk's port. */
   readonly childOf?: string;
   /** The node that the port is bound to, or null. */
   readonly node: string | null;
@@ -30,25 +31,27 @@ export interface LogicalPortView {
   readonly up: boolean | null;
 }
 
+/** A chassis that is registered in the Southbound. */
 export interface ChassisView {
   /** Its system id. */
   readonly name: string;
   /** Host name of its node. */
   readonly hostname: string;
-  /** E.g. `geneve`. */
+  /** The tunnel protocol, e.g. `geneve`. */
   readonly encapType: string;
   /** The address at which its tunnels end. */
   readonly encapIp: string;
-  /** Its ovn-controller says that it is connected to the Southbound, and its bridge responds. */
+  /** Set if its ovn-controller reports a connection to the Southbound, and its bridge responds. */
   readonly connected?: true;
 }
 
+/** A distributed gateway port: a router port that works on one chassis at a time. */
 export interface GatewayView {
   /** Name of the router port. */
   readonly port: string;
-  /** The running node that has claimed it, if any. */
+  /** The running node that has claimed the port, if any. */
   readonly node: string | null;
-  /** Its other chassis that run, highest priority first. */
+  /** The other running chassis that could claim the port, highest priority first. */
   readonly standby: readonly string[];
 }
 
@@ -56,12 +59,13 @@ export interface GatewayView {
 export interface LogicalDevice {
   /** Its name in OVN. */
   readonly name: string;
-  /** The name that its owner has given it in Neutron or Kubernetes. */
+  /** The name under which Neutron or Kubernetes knows the device. */
   readonly alias?: string;
   /** Number of its ports. */
   readonly ports: number;
 }
 
+/** The logical network of an OVN lab. */
 export interface LogicalView {
   readonly switches: readonly LogicalDevice[];
   readonly routers: readonly LogicalDevice[];

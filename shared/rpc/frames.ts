@@ -1,9 +1,9 @@
 import type { WireError } from '../errors.ts';
 
 /**
- * The RPC messages from a client, which are the same for every transport. `t` is the type of the message, and `id`
- * identifies the call, subscription or stream. Text frames contain a {@link ClientFrame} or {@link ServerFrame} as
- * JSON.
+ * The RPC messages from a client, which are the same for every transport. They are sent as JSON in text frames. `t` is
+ * the type of the message, and `id` identifies the call, subscription or terminal stream. `ack` confirms received bytes
+ * of a stream.
  */
 export type ClientFrame =
   | { readonly t: 'call'; readonly id: number; readonly name: string; readonly input: unknown }
@@ -13,14 +13,17 @@ export type ClientFrame =
   | { readonly t: 'stream'; readonly id: number; readonly terminalId: string }
   | { readonly t: 'ack'; readonly id: number; readonly bytes: number };
 
-/** The RPC messages from the backend: the result of a call, or a value or the end of a topic or stream. */
+/**
+ * The RPC messages from the backend, also sent as JSON. `ok` and `error` complete a call. `value` carries a topic's new
+ * value, and `end` closes a subscription or stream.
+ */
 export type ServerFrame =
   | { readonly t: 'ok'; readonly id: number; readonly value: unknown }
   | { readonly t: 'error'; readonly id: number; readonly error: WireError }
   | { readonly t: 'value'; readonly id: number; readonly value: unknown }
   | { readonly t: 'end'; readonly id: number; readonly error: WireError | null };
 
-/** Binary frames begin with the stream id as 4 bytes (big-endian). The bytes of the terminal follow. */
+/** Binary frames carry the bytes of a terminal, after a header with the stream id (big-endian). */
 export const binaryHeaderBytes = 4;
 
 /** Maximum size of a frame from a client, in bytes. */

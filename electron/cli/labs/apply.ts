@@ -43,9 +43,9 @@ export interface ApplyOptions extends ApprovalOptions {
  */
 export async function runApplyCommand(cli: CliContext, path: string, options: ApplyOptions): Promise<void> {
   const nameArgs = options.name === undefined ? [] : ['--name', options.name];
-  const formatCommand = (verb: string, ...more: readonly string[]) =>
-    `\`${formatShellLine(['quorate', verb, path, ...nameArgs, ...more])}\``;
-  // The hash of the recipe version that the file names now, if the lab uses a different version.
+  const formatCommand = (verb: string, ...extraArgs: readonly string[]) =>
+    `\`${formatShellLine(['quorate', verb, path, ...nameArgs, ...extraArgs])}\``;
+  // The hash of the recipe version that the file names now, if the lab uses a different one.
   let otherVersion: string | undefined;
   // `apply` has no options that override settings, so `set` and `setFile` are empty.
   const { input } = await readDeployInput(cli, path, { ...options, set: [], setFile: [] }, async (unpinnedInput) => {
@@ -63,11 +63,11 @@ export async function runApplyCommand(cli: CliContext, path: string, options: Ap
   const currentLab = await readPresentLab(cli, lab);
   if (currentLab === null)
     throw new LabError('input/unknown', `There is no lab ${lab}.`, { fix: formatCommand('deploy') });
-  // If the file gives no node count, use the lab's count, without the nodes that its actions have added. Using the
-  // recipe's default could remove nodes that nobody asked to remove.
-  const nodes = input.nodes ?? currentLab.members.length - countNetAddedNodes(currentLab.actions);
+  // If the file gives no node count, use the lab's count, without the nodes that its actions have added. The recipe's
+  // default could be lower, and apply would then remove nodes.
+  const nodeCount = input.nodes ?? currentLab.members.length - countNetAddedNodes(currentLab.actions);
   // `takenNames` is empty, because the lab's own name must not count as taken.
-  const desiredRequest = readRequest({ ...input, nodes }, { recipes, takenNames: [] });
+  const desiredRequest = readRequest({ ...input, nodes: nodeCount }, { recipes, takenNames: [] });
   const { info } = getRequestedRecipe(desiredRequest, { recipes });
   // The lab's engine target: the one that was requested, else the one that its nodes run on, else the default engine.
   const engineTarget =
@@ -91,11 +91,14 @@ export async function runApplyCommand(cli: CliContext, path: string, options: Ap
     throw new LabError('input/invalid', `${lab} cannot be changed in this way. Nothing was changed.`, {
       fix: `To delete it with its data, and deploy it again: ${formatCommand('deploy', '--replace')}`,
     });
-  const changeCount = changes.add + changes.remove.length + changes.actions.length;
+  const { add: addedNodeCount, remove: removedNodes } = changes;
+  const changeCount = addedNodeCount + removedNodes.length + changes.actions.length;
   if (options.dryRun || changeCount === 0) return;
   await assertDeployFinished(cli, lab);
   const [firstAction] = changes.actions;
-  if (currentLab.applied.interrupted && firstAction !== undefined && options.interrupted === undefined)
+  const wasLastApplyInterrupted = currentLab.applied.interrupted;
+  const hasChosenRepeatOrSkip = options.interrupted !== undefined;
+  if (wasLastApplyInterrupted && firstAction !== undefined && !hasChosenRepeatOrSkip)
     throw new LabError(
       'input/invalid',
       `An earlier apply did not finish ${formatActionLine(firstAction)}. It may be partly done.`,
@@ -112,28 +115,28 @@ export async function runApplyCommand(cli: CliContext, path: string, options: Ap
 /** Formats one line per difference: `!` for a setting that needs a new lab, `+` and `-` for the changes to apply. */
 function formatChanges(
   lab: string,
-  { needsReplace, add, remove, actions }: LabFileDiff,
+  { needsReplace: settingsNeedingNewLab, add: addedNodeCount, remove: removedNodes, actions }: LabFileDiff,
   versionCaveat: string,
 ): readonly string[] {
   const formatValue = (value: Setting | null) =>
     value === null ? 'nothing' : truncateUserInput(JSON.stringify(value));
   const lines = [
-    ...needsReplace.map(
+    ...settingsNeedingNewLab.map(
       (setting) => `! ${setting.key}: ${formatValue(setting.lab)} in the lab, ${formatValue(setting.file)} in the file`,
     ),
-    ...(add === 0 ? [] : [`+ add ${add} ${plural(add, 'node', 'nodes')}`]),
-    ...remove.map((node) => `- remove ${node}`),
+    ...(addedNodeCount === 0 ? [] : [`+ add ${addedNodeCount} ${plural(addedNodeCount, 'node', 'nodes')}`]),
+    ...removedNodes.map((node) => `- remove ${node}`),
     ...actions.map((action) => `+ run ${formatActionLine(action).replaceAll(/\s+/g, ' ')}`),
   ];
   return lines.length === 0 ? [`${lab} does not differ from the file${versionCaveat}.`] : lines;
 }
 
 /** Returns one sentence for each change that loses data. */
-const listDataLosses = ({ remove, actions }: LabFileDiff, info: RecipeInfo): readonly string[] => [
-  ...remove.map((node) => `${node} is deleted with its data.`),
+const listDataLosses = ({ remove: removedNodes, actions }: LabFileDiff, info: RecipeInfo): readonly string[] => [
+  ...removedNodes.map((node) => `${node} is deleted with its data.`),
   ...actions.flatMap((action) => {
-    const loses = listLabFileActions(info).find(({ id }) => id === action.do)?.loses;
-    return loses === undefined ? [] : `${formatActionLine(action)}: ${loses}`;
+    const lossText = listLabFileActions(info).find(({ id }) => id === action.do)?.loses;
+    return lossText === undefined ? [] : `${formatActionLine(action)}: ${lossText}`;
   }),
 ];
 
@@ -152,23 +155,23 @@ async function assertDeployFinished(cli: CliContext, lab: string): Promise<void>
  */
 async function applyChanges(
   cli: CliContext,
-  { request, applied }: DeployedLabState,
+  { request, applied: storedProgress }: DeployedLabState,
   changes: LabFileDiff,
   options: ApplyOptions,
 ): Promise<void> {
-  const skipsInterruptedAction = applied.interrupted === true && options.interrupted === 'skip';
+  const skipsInterruptedAction = storedProgress.interrupted === true && options.interrupted === 'skip';
   const lab = request.name;
-  let { seq } = applied;
+  let { seq: sequenceNumber } = storedProgress;
   // Each stored record of the progress gets the next sequence number.
   const storeProgress = (progress: Omit<AppliedActions, 'seq'>) => {
-    seq++;
-    return writeAppliedActions(cli.engine, lab, { ...progress, seq });
+    sequenceNumber++;
+    return writeAppliedActions(cli.engine, lab, { ...progress, seq: sequenceNumber });
   };
   for (let added = 0; added < changes.add; added++)
     await followQuietly(cli, await startAction(cli, lab, { do: memberActions.add.id, with: {} }, options));
-  for (const on of changes.remove)
-    await followQuietly(cli, await startAction(cli, lab, { do: memberActions.remove.id, on, with: {} }, options));
-  let completedActions = applied.actions;
+  for (const node of changes.remove)
+    await followQuietly(cli, await startAction(cli, lab, { do: memberActions.remove.id, on: node, with: {} }, options));
+  let completedActions = storedProgress.actions;
   for (const [index, action] of changes.actions.entries()) {
     const isSkipped = index === 0 && skipsInterruptedAction;
     if (!isSkipped) {
@@ -192,20 +195,20 @@ type StartedRun = { readonly runId: string };
 async function startAction(
   cli: CliContext,
   lab: string,
-  { do: action, on: nodeArg, with: settings }: NextAction,
+  { do: actionId, on: nodeArg, with: settings }: NextAction,
   options: ApplyOptions,
 ): Promise<StartedRun> {
   const { client } = cli;
   const node = await resolveNodeArgument(cli, lab, nodeArg);
-  if (action === memberActions.add.id) return withApproval(cli, options, () => client.call('member.add', { lab }));
-  if (action === memberActions.remove.id)
+  if (actionId === memberActions.add.id) return withApproval(cli, options, () => client.call('member.add', { lab }));
+  if (actionId === memberActions.remove.id)
     return client.call('member.remove', { lab, node: node ?? '', force: settings['force'] === true });
-  return client.call('lab.action', { lab, action, ...(node === undefined ? {} : { node }), settings });
+  return client.call('lab.action', { lab, action: actionId, ...(node === undefined ? {} : { node }), settings });
 }
 
 /**
  * Follows a run without printing its events as JSON lines, so that the output with `--json` stays one document. A
- * failed run is undone (`keep: false`).
+ * failed run is undone.
  */
 const followQuietly = (cli: CliContext, { runId }: StartedRun) => followRun(cli, runId, { keep: false, lines: false });
 
@@ -213,7 +216,8 @@ const followQuietly = (cli: CliContext, { runId }: StartedRun) => followRun(cli,
  * Pins the input to the recipe version that the existing lab uses, even if the recipe folder has changed or is gone.
  * The input is unchanged if its recipe is built in, if there is no such lab, or if the lab uses another recipe.
  * @param path the path of the lab file
- * @returns the input, and in `otherVersion` the hash of the version that a new lab would get, if that differs
+ * @returns the input, and in `otherVersion` the hash of the version that the file names now, if the lab uses a
+ *   different one
  */
 async function pinLabRecipeVersion(
   cli: CliContext,
@@ -234,9 +238,8 @@ async function pinLabRecipeVersion(
   if (fileRecipeName !== recipe) return { input };
   // Called for its side effect: it loads the lab's recipe version, so that this process can find it by its hash.
   getLabRecipe(cli.recipes, currentLab.request, currentLab.found);
-  const otherVersionField =
-    fileRecipe?.version === undefined || fileRecipe.version === recipeVersion
-      ? {}
-      : { otherVersion: fileRecipe.version };
-  return { input: { ...input, recipe, recipeVersion }, ...otherVersionField };
+  const pinnedInput = { ...input, recipe, recipeVersion };
+  const fileVersion = fileRecipe?.version;
+  if (fileVersion === undefined || fileVersion === recipeVersion) return { input: pinnedInput };
+  return { input: pinnedInput, otherVersion: fileVersion };
 }

@@ -13,25 +13,28 @@ export interface InspectedRecipe {
 }
 
 /** Extracts what `quorate inspect` reports about a lab's recipe. Returns undefined for a built-in recipe. */
-export function toInspectedRecipe({ card, ...caveats }: LabRecipe): InspectedRecipe | undefined {
-  // Without a card, the recipe cannot be read, and only the caveats are known.
-  if (card === null) return caveats;
-  return card.version === undefined ? undefined : { version: card.version, ...caveats };
+export function toInspectedRecipe({ card: description, ...caveats }: LabRecipe): InspectedRecipe | undefined {
+  // A recipe that cannot be read has no description, and only the caveats are known.
+  if (description === null) return caveats;
+  return description.version === undefined ? undefined : { version: description.version, ...caveats };
 }
 
 /**
- * Formats the caveats about a recipe that are printed under the headline, which is only as reliable as the recipe's
- * status scripts.
+ * Formats the caveats about a recipe. They are printed under the headline, because it is only as reliable as the
+ * recipe's status scripts.
  */
-export function formatRecipeCaveats({ version, problem, changed }: InspectedRecipe = {}): readonly string[] {
-  // A recipe that ships with Quorate needs no caveat, unless its test has failed.
-  const isTrusted = version?.origin === 'shipped' && version.test?.passed !== false;
-  return [
-    ...(version === undefined || isTrusted
+export function formatRecipeCaveats({
+  version,
+  problem,
+  changed: changeNotice,
+}: InspectedRecipe = {}): readonly string[] {
+  const isShippedWithoutFailedTest = version?.origin === 'shipped' && version.test?.passed !== false;
+  const testCaveats =
+    version === undefined || isShippedWithoutFailedTest
       ? []
-      : [`Version ${shortHash(version.hash)} of its recipe ${describeRecipeTestStatus(version)}.`]),
-    ...[problem ?? [], changed ?? []].flat().map(escapeControlCharacters),
-  ];
+      : [`Version ${shortHash(version.hash)} of its recipe ${describeRecipeTestStatus(version)}.`];
+  const otherCaveats = [problem, changeNotice].filter((caveat) => caveat !== undefined);
+  return [...testCaveats, ...otherCaveats.map(escapeControlCharacters)];
 }
 
 /** Describes the test status of a recipe version as the end of a sentence, e.g. `has passed recipe test`. */

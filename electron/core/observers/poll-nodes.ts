@@ -8,7 +8,8 @@ import { PolledSource } from './polled-source.ts';
 /** A query that is sent to every running node at regular intervals. */
 export interface NodePoll<Report> {
   /**
-   * Queries one node, and must finish within a timeout, as `querySocket` does. Reports are compared as JSON.
+   * Queries one node, and must finish within a timeout, as `querySocket` does. A report counts as changed if its JSON
+   * differs.
    * @throws LabError if the node does not respond
    */
   probe(node: { readonly node: string; readonly sockets: NodeSockets }): Promise<Report>;
@@ -28,8 +29,11 @@ export interface NodePollResult<Report> extends WatchedNode {
 }
 
 /** Polls all nodes of a lab. @returns a function that gives the latest result for each */
-export function pollNodes<Report>(lab: ObservedLab, poll: NodePoll<Report>): () => readonly NodePollResult<Report>[] {
-  const sources = lab.openSources((options) => new ProbeSource(options, poll));
+export function pollNodes<Report>(
+  lab: ObservedLab,
+  nodePoll: NodePoll<Report>,
+): () => readonly NodePollResult<Report>[] {
+  const sources = lab.openSources((options) => new NodePollSource(options, nodePoll));
   return () =>
     sources.nodes.map((node) => {
       const source = sources.get(node.name);
@@ -43,21 +47,24 @@ export function pollNodes<Report>(lab: ObservedLab, poll: NodePoll<Report>): () 
     });
 }
 
-/** Builds the record of whether and when a source last responded. @param source what was queried, e.g. `PostgreSQL` */
+/**
+ * Builds the record of whether and when a source last responded.
+ * @param sourceName what was queried, e.g. `PostgreSQL`
+ */
 export function toObserved(
-  source: string,
+  sourceName: string,
   { answers, asking, lastAnswerAt }: Pick<NodePollResult<unknown>, 'answers' | 'asking' | 'lastAnswerAt'>,
 ): Observed {
-  return { source, observedAt: lastAnswerAt, answers, ...(asking ? { asking } : {}) };
+  return { source: sourceName, observedAt: lastAnswerAt, answers, ...(asking ? { asking } : {}) };
 }
 
 /** The source on one node: runs the query at regular intervals, and keeps the last report. */
-class ProbeSource<Report> extends PolledSource {
+class NodePollSource<Report> extends PolledSource {
   report: Report | null = null;
 
   constructor(
     private readonly options: SourceOptions,
-    private readonly query: NodePoll<Report>,
+    private readonly nodePoll: NodePoll<Report>,
   ) {
     super(options.now);
     void this.poll();
@@ -66,7 +73,7 @@ class ProbeSource<Report> extends PolledSource {
   protected async pollOnce(): Promise<void> {
     const { node, sockets } = this.options;
     try {
-      this.report = await this.query.probe({ node, sockets });
+      this.report = await this.nodePoll.probe({ node, sockets });
       this.recordResponse();
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
@@ -79,6 +86,6 @@ class ProbeSource<Report> extends PolledSource {
   }
 
   protected getPollIntervalMs(): number {
-    return this.query.intervalMs ?? 1000;
+    return this.nodePoll.intervalMs ?? 1000;
   }
 }

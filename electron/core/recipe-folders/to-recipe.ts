@@ -28,15 +28,17 @@ import { getPreviousImageName } from './storage/recipe-images.ts';
  * @param image see `Recipe.image`
  */
 export function toRecipe(file: RecipeFile, { image }: { readonly image: string }): Recipe {
+  // A lab can only be resized if the recipe has steps with which a node joins.
   const canResize = file.join.length > 0;
   const canary = buildCanaryClientSpec(file);
   const { upgrade, recoverQuorum, data } = file;
-  // The data folders that disk faults can be applied to. `writtenBy` is the program that writes to a folder.
+  // The data folders that disk faults can be applied to, each with the program that writes to it, if known.
   const diskParts = file.databases.flatMap(({ data: dataFolder, writtenBy }): readonly DiskPart[] =>
     dataFolder === null
       ? []
       : [{ folders: [dataFolder.path], user: dataFolder.user, ...(writtenBy !== null && { writtenBy }) }],
   );
+  const programAlternatives = [...file.programs, 'node-status', 'ask-http'].join('|').replaceAll('.', '\\.');
   return defineRecipe({
     info: {
       kind: file.name,
@@ -53,6 +55,7 @@ export function toRecipe(file: RecipeFile, { image }: { readonly image: string }
       ...(file.connect.length === 0 ? {} : { connections: file.connect }),
       privileges: toPrivileges(Object.fromEntries(file.needs.map(({ need, reason }) => [need, reason]))),
       canResize,
+      // Its labs have no entities, such as Pacemaker's resources.
       objects: false,
     },
     image,
@@ -75,9 +78,7 @@ export function toRecipe(file: RecipeFile, { image }: { readonly image: string }
     logs: listRecipeLogs(file),
     ports: () => listKnownPorts(file),
     // Matches exactly the name of one of the recipe's programs, or of Quorate's own helpers in the node.
-    programPattern: new RegExp(
-      `^(?:${[...file.programs, 'node-status', 'ask-http'].join('|').replaceAll('.', '\\.')})$`,
-    ),
+    programPattern: new RegExp(`^(?:${programAlternatives})$`),
     // A node is idle once no script of a step runs in it. The timeout is in seconds.
     waitUntilIdle: waitForExitCommand('run-script', 180),
     respondsUnformed: true,
@@ -87,17 +88,17 @@ export function toRecipe(file: RecipeFile, { image }: { readonly image: string }
 
 /** Lists the ports under the recipe's key `ports`, followed by any database ports that are missing from that key. */
 function listKnownPorts({ ports, databases }: RecipeFile): readonly KnownPort[] {
-  const fromDatabases = databases.flatMap(({ short, ports: databasePorts }) => {
+  const allDatabasePorts = databases.flatMap(({ short: shortName, ports: databasePorts }) => {
     if (databasePorts === null) return [];
     if (databasePorts.clients === null || databasePorts.clients === databasePorts.peers)
-      return [{ port: databasePorts.peers, name: short }];
+      return [{ port: databasePorts.peers, name: shortName }];
     return [
-      { port: databasePorts.peers, name: `${short} peers` },
-      { port: databasePorts.clients, name: `${short} clients` },
+      { port: databasePorts.peers, name: `${shortName} peers` },
+      { port: databasePorts.clients, name: `${shortName} clients` },
     ];
   });
-  const unlisted = fromDatabases.filter(
+  const unlistedPorts = allDatabasePorts.filter(
     ({ port }) => !ports.some((listed) => listed.port === port && listed.transport === 'TCP'),
   );
-  return [...ports, ...unlisted.map((one): KnownPort => ({ ...one, transport: 'TCP' }))];
+  return [...ports, ...unlistedPorts.map((port): KnownPort => ({ ...port, transport: 'TCP' }))];
 }

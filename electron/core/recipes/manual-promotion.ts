@@ -33,43 +33,49 @@ export function respondsWithRole(database: DatabaseView | undefined, node: strin
  *   node that does not respond
  */
 export function requireSingleActive(database: DatabaseView | undefined, roleNames: ManualRoleNames): string {
-  const leaders = database === undefined ? [] : getQuorum(database).leaders;
-  const [node, secondLeader] = leaders;
-  const refuse = (message: string, fix: string) => new LabError('input/invalid', message, { field: 'node', fix });
-  if (secondLeader !== undefined)
-    throw refuse(`${formatList(leaders)} are ${roleNames.activePlural} now.`, roleNames.endSplit);
+  const activeNodes = database === undefined ? [] : getQuorum(database).leaders;
+  const [node] = activeNodes;
+  const createInputError = (message: string, fix: string) =>
+    new LabError('input/invalid', message, { field: 'node', fix });
+  if (activeNodes.length > 1)
+    throw createInputError(`${formatList(activeNodes)} are ${roleNames.activePlural} now.`, roleNames.endSplit);
   if (node !== undefined) return node;
-  const unresponsive = database?.replicas.find(mayBeActive);
-  if (unresponsive === undefined)
-    throw refuse(`There is no ${roleNames.active} now.`, `Promote a ${roleNames.follower} first.`);
-  throw new LabError('source/silent', `${unresponsive.node} was the ${roleNames.active}, but does not respond now.`, {
-    fix: `Try again, because a busy machine responds late. If that does not help, promote a ${roleNames.follower}.`,
-  });
+  const unresponsiveActive = database?.replicas.find(mayBeActive);
+  if (unresponsiveActive === undefined)
+    throw createInputError(`There is no ${roleNames.active} now.`, `Promote a ${roleNames.follower} first.`);
+  throw new LabError(
+    'source/silent',
+    `${unresponsiveActive.node} was the ${roleNames.active}, but does not respond now.`,
+    {
+      fix: `Try again, because a busy machine responds late. If that does not help, promote a ${roleNames.follower}.`,
+    },
+  );
 }
 
 /**
- * Wait condition: returns null once one server is active and these nodes follow it, otherwise what is missing.
- * @param checkFollower returns why a node does not follow yet, or null
+ * A wait condition: returns null once one server is active and these nodes follow it, otherwise what is missing.
+ * @param describeFollowerProblem returns why a node does not follow yet, or null
  */
 export function checkActiveWithFollowers(
   database: DatabaseView,
   nodes: readonly string[],
   roleNames: ManualRoleNames,
-  checkFollower: (node: string) => string | null,
+  describeFollowerProblem: (node: string) => string | null,
 ): string | null {
-  const { state, leader, leaders } = getQuorum(database);
-  if (state === 'split') return `${formatList(leaders)} are ${roleNames.activePlural}`;
+  const { state, leader: activeNode, leaders: activeNodes } = getQuorum(database);
+  if (state === 'split') return `${formatList(activeNodes)} are ${roleNames.activePlural}`;
   if (state === 'unknown') return `it is unknown which server is the ${roleNames.active}`;
-  if (leader === null) return `there is no ${roleNames.active}`;
+  if (activeNode === null) return `there is no ${roleNames.active}`;
   for (const node of nodes) {
-    const missing = node === leader ? null : checkFollower(node);
-    if (missing !== null) return `${database.short} on ${node}: ${missing}`;
+    const problem = node === activeNode ? null : describeFollowerProblem(node);
+    if (problem !== null) return `${database.short} on ${node}: ${problem}`;
   }
   return null;
 }
 
 /**
- * Wait condition: returns null once the server of a node follows the active one, otherwise the reason why it does not.
+ * A wait condition: returns null once the server of a node follows the active one, otherwise the reason why it does
+ * not.
  */
 export function checkFollowing(database: DatabaseView, node: string): string | null {
   const replica = findReplica(database, node);

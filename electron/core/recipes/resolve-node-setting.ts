@@ -3,14 +3,16 @@ import type { ActionRequest } from './lab.ts';
 
 /**
  * Resolves an action's setting, which holds the name or the role of a node, to that node's name.
- * @param except nodes that the role `follower` must not resolve to
+ * @param exceptNodes nodes that the role `follower` must not resolve to
  * @throws LabError 'input/unknown' | 'input/invalid' with the field `settings.KEY`
  */
 export function resolveNodeSetting(
   { request, found, view, settings }: Pick<ActionRequest, 'request' | 'found' | 'view' | 'settings'>,
   key: string,
-  except: readonly string[] = [],
+  exceptNodes: readonly string[] = [],
 ): string {
+  // Without a view, no roles are known, but node names still resolve.
   const lab = view ?? { name: request.name, nodes: found.nodes.map(({ node }) => ({ name: node })), databases: [] };
-  return resolveNode(lab, String(settings[key] ?? '').trim(), { exceptNodes: except, field: `settings.${key}` }).node;
+  const nameOrRole = String(settings[key] ?? '').trim();
+  return resolveNode(lab, nameOrRole, { exceptNodes, field: `settings.${key}` }).node;
 }

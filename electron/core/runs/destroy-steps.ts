@@ -6,8 +6,8 @@ import type { Step } from '../steps/step.ts';
 import type { LabInventory } from './lab-inventory.ts';
 
 /**
- * How long Docker needs to finish saving a node that was removed during the save. Docker has no call or event that
- * reports whether a save is in progress, so the destroy waits for this long.
+ * How long Docker needs to finish saving the snapshot of a node that was removed meanwhile. Docker does not report
+ * whether a save is in progress, so the destroy waits for this long.
  */
 const pendingSaveGraceMs = 3000;
 
@@ -27,7 +27,10 @@ export function buildDestroySteps(engine: Engine, lab: string, inventory: LabInv
       id: 'sidecars',
       title: 'Remove the sidecars',
       timeout: timeoutMs,
-      lines: sidecars.map((name) => ({ on: 'engine', line: engine.traits.lines.removeNode(name, true) })),
+      lines: sidecars.map((name) => ({
+        on: 'engine',
+        line: engine.traits.lines.removeNode(name, /* keepVolumes */ true),
+      })),
       run: () => waitForAll(sidecars.map((name) => engine.sidecars.remove(name))),
     },
     { kind: 'remove-nodes', id: 'nodes', title: 'Remove the nodes', timeout: timeoutMs, nodes },
@@ -50,7 +53,12 @@ export function buildDestroySteps(engine: Engine, lab: string, inventory: LabInv
       },
     },
   ];
-  // The number of objects that each step removes, in the order of `steps`.
-  const counts = [sidecars.length, nodes.length, networks.length, volumes.length, snapshots.length];
-  return steps.filter((_step, index) => counts[index] !== 0);
+  const objectsByStepId: Readonly<Record<string, readonly unknown[]>> = {
+    sidecars,
+    nodes,
+    networks,
+    volumes,
+    snapshots,
+  };
+  return steps.filter(({ id }) => objectsByStepId[id]?.length !== 0);
 }

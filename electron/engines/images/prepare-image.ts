@@ -3,17 +3,18 @@ import type { Images } from './images.ts';
 
 /**
  * Makes sure that `engine` has what its nodes start from.
- * - For containers, that is the node image, which is built for `engine` itself.
- * - With `vm`, it is a boot disk. The node image is built in the default engine of `images`, and `engine` converts it
- *   into the disk. If `engine` has no `prepareDisk`, nothing is built.
+ * - Containers need the node image, which is built in `engine` itself.
+ * - Virtual machines need a boot disk. The node image is built in the default container engine, and `engine` converts
+ *   it into the disk. If `engine` has no `prepareDisk`, nothing is built.
  * @param image the name of a folder in `resources/images/`
  */
 export async function prepareImage(
-  { engine, images }: { readonly engine: Engine; readonly images: Pick<Images, 'ensure'> },
-  { image, vm }: { readonly image: string; readonly vm?: true | undefined },
-  onLine: (line: string) => void,
+  { engine, images: imageBuilder }: { readonly engine: Engine; readonly images: Pick<Images, 'ensure'> },
+  { image, vm: isVirtualMachine }: { readonly image: string; readonly vm?: true | undefined },
+  onOutputLine: (line: string) => void,
   signal: AbortSignal,
 ): Promise<void> {
-  if (vm) await engine.images.prepareDisk?.(await images.ensure(image, onLine, signal), onLine, signal);
-  else await images.ensure(image, onLine, signal, engine);
+  if (isVirtualMachine)
+    await engine.images.prepareDisk?.(await imageBuilder.ensure(image, onOutputLine, signal), onOutputLine, signal);
+  else await imageBuilder.ensure(image, onOutputLine, signal, engine);
 }

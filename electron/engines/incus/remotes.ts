@@ -20,7 +20,7 @@ export interface IncusRemote {
   readonly key: string;
 }
 
-const schema = v.object({
+const storedRemoteSchema = v.object({
   version: v.literal(1),
   name: v.string(),
   project: v.string(),
@@ -40,27 +40,28 @@ export class IncusRemotes {
 
   /** Lists the remotes, sorted by name. Unreadable files are skipped. */
   async list(): Promise<readonly IncusRemote[]> {
-    const names = await readdir(this.#folder).catch(() => []);
-    const files = names.filter((name) => name.endsWith('.json')).toSorted();
-    return (await Promise.all(files.map((name) => this.#read(name)))).filter((remote) => remote !== null);
+    const fileNames = await readdir(this.#folder).catch(() => []);
+    const jsonFileNames = fileNames.filter((fileName) => fileName.endsWith('.json')).toSorted();
+    const remotes = await Promise.all(jsonFileNames.map((fileName) => this.#readFile(fileName)));
+    return remotes.filter((remote) => remote !== null);
   }
 
   async write(remote: IncusRemote): Promise<void> {
-    await new StateFile(this.#path(remote.name)).write(JSON.stringify({ version: 1, ...remote }));
+    await new StateFile(this.#getFilePath(remote.name)).write(JSON.stringify({ version: 1, ...remote }));
   }
 
   async remove(name: string): Promise<void> {
-    await new StateFile(this.#path(name)).remove();
+    await new StateFile(this.#getFilePath(name)).remove();
   }
 
-  #path(name: string): string {
+  #getFilePath(name: string): string {
     return join(this.#folder, `${name}.json`);
   }
 
-  async #read(file: string): Promise<IncusRemote | null> {
+  async #readFile(fileName: string): Promise<IncusRemote | null> {
     try {
-      const stored = await new StateFile(join(this.#folder, file)).readJson();
-      const { name, project, addresses, fingerprint, certificate, key } = v.parse(schema, stored);
+      const stored = await new StateFile(join(this.#folder, fileName)).readJson();
+      const { name, project, addresses, fingerprint, certificate, key } = v.parse(storedRemoteSchema, stored);
       return { name, project, addresses, fingerprint, certificate, key };
     } catch {
       return null;

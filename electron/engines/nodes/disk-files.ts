@@ -2,7 +2,8 @@ import type { DiskFaults } from '../../../shared/model/disk.ts';
 
 /**
  * The control files of `with-faults` (`resources/images/ovn/shell/usr/local/bin/with-faults`), the wrapper that injects
- * disk faults in a node.
+ * disk faults in a node. `faults` lists the active faults. When the content of `power` changes, the next start undoes
+ * all unsynced writes, as a power failure would.
  */
 export const diskFaultFiles = { faults: '/var/lib/disk-faults/faults', power: '/var/lib/disk-faults/power' } as const;
 
@@ -15,9 +16,9 @@ export const formatDiskFaultArgs = ({ slowMs, full, errors }: DiskFaults): reado
 
 /** Parses the faults file of `with-faults`. Returns null if it lists no fault. */
 export function parseDiskFaults(text: string): DiskFaults | null {
-  const slow = /^slow=(\d+)$/m.exec(text)?.[1];
+  const slowMsText = /^slow=(\d+)$/m.exec(text)?.[1];
   const faults: DiskFaults = {
-    ...(slow === undefined ? {} : { slowMs: Number(slow) }),
+    ...(slowMsText === undefined ? {} : { slowMs: Number(slowMsText) }),
     ...(/^full$/m.test(text) ? { full: true } : {}),
     ...(/^errors$/m.test(text) ? { errors: true } : {}),
   };

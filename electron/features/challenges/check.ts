@@ -13,15 +13,15 @@ import { describeLostRedundancy } from './redundancy.ts';
 import type { ChallengeRecipe } from './challenge-recipe.ts';
 
 /**
- * How long the check waits for a repair that was just made to take effect. It is longer than the time for which a
- * headline must stay unchanged to count as steady.
+ * How long the check waits for a recent repair to take effect. It is long enough for the headline to become steady,
+ * i.e. to stop changing.
  */
 const repairGraceMs = 5000;
 
 /** The outcome for one goal. `isMet` is null if unknown, and `seen` tells the learner what is wrong. */
 type Finding = Pick<ChallengeGoalView, 'isMet' | 'seen'>;
 
-const unchecked: Finding = { isMet: null, seen: '' };
+const uncheckedFinding: Finding = { isMet: null, seen: '' };
 const toFinding = (problem: string | null): Finding => ({ isMet: problem === null, seen: problem ?? '' });
 
 /**
@@ -40,7 +40,11 @@ export function buildChallengeGoals(
         : `Every node does its part, and the lab can lose any ${margin} ${plural(margin, 'node', 'nodes')} again`,
     data: 'The data from before is still there',
   };
-  return (['client', 'margin', 'data'] as const).map((id) => ({ id, text: texts[id], ...(findings[id] ?? unchecked) }));
+  return (['client', 'margin', 'data'] as const).map((id) => ({
+    id,
+    text: texts[id],
+    ...(findings[id] ?? uncheckedFinding),
+  }));
 }
 
 /**
@@ -54,9 +58,9 @@ export async function checkChallengeGoals(
 ): Promise<readonly ChallengeGoalView[]> {
   const client = new CanaryClient(challengeRecipe.recipeUnderTest, lab);
   const { goals } = await runScriptedTrial(client, {
-    schedule: () => tryGoals(challengeRecipe, client, setUp),
-    // There are no faults to undo, since the learner ends them. Returning true lets the trial remove its test rows,
-    // which is only possible if clients work.
+    schedule: () => judgeGoals(challengeRecipe, client, setUp),
+    // There are no faults to undo, since the learner ends them. The result says whether the trial may remove its test
+    // rows, which is only possible if clients work.
     undo: ({ clientsWork }) => Promise.resolve(clientsWork),
   });
   return goals;
@@ -66,59 +70,64 @@ export async function checkChallengeGoals(
  * Judges the three goals. It runs the test client while a recent repair takes effect, then lists the earlier data, and
  * finally compares the lab's fault tolerance with that before the trouble.
  */
-async function tryGoals(challengeRecipe: ChallengeRecipe, client: CanaryClient, setUp: ChallengeSetUp) {
+async function judgeGoals(challengeRecipe: ChallengeRecipe, client: CanaryClient, setUp: ChallengeSetUp) {
   const { lab } = client;
-  const describeProblem = () =>
-    describeLostRedundancy(lab.view, setUp.before) ?? describeRemainingTrouble(challengeRecipe, lab, setUp);
+  const { before: redundancyBefore } = setUp;
+  const describeMarginProblem = () =>
+    describeLostRedundancy(lab.view, redundancyBefore) ?? describeRemainingTrouble(challengeRecipe, lab, setUp);
   const [workedAtOnce] = await Promise.all([
     doClientsWorkImmediately(client),
-    lab.waitUntil(repairGraceMs * lab.timeoutFactor, () => lab.isSteady && describeProblem() === null),
+    lab.waitUntil(repairGraceMs * lab.timeoutFactor, () => lab.isSteady && describeMarginProblem() === null),
   ]);
   // Retry after a first failure, because a client can need a moment to find a server that has just returned.
-  const doClientsWork = workedAtOnce || (describeProblem() === null && (await describeClientFailure(client)) === null);
-  const writeAbility = canWrite(lab.view, []);
+  const clientsWork =
+    workedAtOnce || (describeMarginProblem() === null && (await describeClientFailure(client)) === null);
+  const writeAbility = canWrite(lab.view, /* lostNodes */ []);
   const isSplit = !writeAbility.can && writeAbility.cause === 'split';
-  const dataFinding = await checkEarlierData(client, setUp, doClientsWork);
+  const dataFinding = await checkEarlierData(client, setUp, clientsWork);
   let clientProblem: string | null = null;
   if (isSplit) clientProblem = 'Clients do not all write to the same copy.';
-  else if (!doClientsWork) clientProblem = 'At least one fails.';
+  else if (!clientsWork) clientProblem = 'At least one fails.';
   const unsteadyProblem = lab.isSteady ? null : 'The cluster has not come to rest yet.';
-  const goals = buildChallengeGoals(setUp.before, {
+  const goals = buildChallengeGoals(redundancyBefore, {
     client: toFinding(clientProblem),
-    margin: toFinding(describeProblem() ?? unsteadyProblem),
+    margin: toFinding(describeMarginProblem() ?? unsteadyProblem),
     data: dataFinding,
   });
-  return { goals, clientsWork: doClientsWork };
+  return { goals, clientsWork };
 }
 
 /**
- * Returns a message if the trouble's warning is still there or the lab is unhealthy, and otherwise null. Counting
- * members is not enough: some troubles remove a spare that no count shows, e.g. a second northd, and an added node can
- * hide a broken one.
+ * Returns a message if a trouble's warning is still there or the lab is unhealthy, and otherwise null. Counting members
+ * is not enough. Some troubles remove a spare that no count shows, e.g. a second northd. And an added node can hide a
+ * broken one.
  */
 function describeRemainingTrouble(
   { troubles }: ChallengeRecipe,
   { view }: TestedLab,
   setUp: ChallengeSetUp,
 ): string | null {
-  const hasTroubleWarning = setUp.troubles.some(({ cause, about }) =>
-    troubles.some((trouble) => trouble.name === cause.name && findTroubleWarnings(view, trouble, about).length > 0),
+  const hasTroubleWarning = setUp.troubles.some(({ cause, about: troubleNodes }) =>
+    troubles.some(
+      (trouble) => trouble.name === cause.name && findTroubleWarnings(view, trouble, troubleNodes).length > 0,
+    ),
   );
-  // Also check the general health, because a warning can briefly lack its quoted error, and is then not recognised as
-  // the trouble's. Other warnings are ignored, as they were in the health check before the trouble was staged.
+  // A trouble's warning is recognised by the error that it quotes, which can briefly be missing, so check the general
+  // health too. That ignores other warnings, as did the health check before the trouble was staged.
   const isHealthy = explainUnhealthy({ ...view, warnings: [] }) === null;
   return hasTroubleWarning || !isHealthy ? 'Something is still wrong.' : null;
 }
 
 /**
- * Whether the test client's `write` and `works` scripts succeed on every member at the first attempt, and writes work.
+ * Whether the test client's `write` and `works` scripts succeed on every member at the first attempt, and the lab then
+ * accepts writes.
  */
 async function doClientsWorkImmediately(client: CanaryClient): Promise<boolean> {
   const { members } = client.lab;
-  const [first] = members;
-  if (first === undefined) return false;
-  // `prepare` recreates a table that the learner has dropped, so that the data counts as erased, and not as unknown.
-  await client.run('prepare', first);
+  const [firstMember] = members;
+  if (firstMember === undefined) return false;
+  // If the learner has dropped the table, `prepare` recreates it. The data then counts as erased, and not as unknown.
+  await client.run('prepare', firstMember);
   const worksOn = async (node: string) =>
     (await client.run('write', node, { n: client.nextWriteNumber() })).exitCode === 0 &&
     (await client.run('works', node)).exitCode === 0;
@@ -131,7 +140,7 @@ async function doClientsWorkImmediately(client: CanaryClient): Promise<boolean> 
  */
 async function checkEarlierData(
   client: CanaryClient,
-  { series, rows }: ChallengeSetUp,
+  { series, rows: earlierWriteNumbers }: ChallengeSetUp,
   clientsWork: boolean,
 ): Promise<Finding> {
   const results = await Promise.all(client.lab.members.map((node) => client.run('list', node)));
@@ -139,13 +148,13 @@ async function checkEarlierData(
   const missingCounts = results
     .filter(({ exitCode }) => exitCode === 0)
     .map(({ stdout }) => parseCanaryList(stdout).get(series))
-    .map((storedRows) => rows.filter((n) => storedRows?.has(n) !== true).length);
+    .map((storedRows) => earlierWriteNumbers.filter((writeNumber) => storedRows?.has(writeNumber) !== true).length);
+  const hasListing = missingCounts.length > 0;
+  if (hasListing && missingCounts.every((count) => count === 0)) return toFinding(null);
   const fewestMissing = Math.min(...missingCounts);
-  if (missingCounts.length > 0 && missingCounts.every((count) => count === 0)) return toFinding(null);
-  // A loss is only proven if clients work and every listing lacks rows.
-  if (!clientsWork || fewestMissing === 0 || missingCounts.length === 0)
-    return { isMet: null, seen: 'Not every client can read it.' };
+  const isLossProven = clientsWork && hasListing && fewestMissing > 0;
+  if (!isLossProven) return { isMet: null, seen: 'Not every client can read it.' };
   return toFinding(
-    `Your repair has erased data: ${fewestMissing} of ${rows.length} entries from before ${plural(fewestMissing, 'is', 'are')} gone.`,
+    `Your repair has erased data: ${fewestMissing} of ${earlierWriteNumbers.length} entries from before ${plural(fewestMissing, 'is', 'are')} gone.`,
   );
 }

@@ -4,19 +4,19 @@ import type { Observed } from '../../../shared/model/observed.ts';
 
 const hiddenObservation: Observed = { source: 'hidden by a challenge', observedAt: null, answers: false };
 
-const buildChallengeWarning = (lab: string, report: string): Warning => ({
+const buildChallengeWarning = (lab: string, symptom: string): Warning => ({
   code: 'challenge/running',
-  message: `A challenge hides the warnings, repairs and roles of ${lab}.${report === '' ? '' : ` Its report: ${report}`}`,
+  message: `A challenge hides the warnings, repairs and roles of ${lab}.${symptom === '' ? '' : ` Its report: ${symptom}`}`,
   fix: `Go on in its pane or with \`quorate challenge check ${lab}\` and \`quorate challenge hint ${lab}\`.`,
 });
 
 /**
  * Strips a lab's view down to what the engine knows, so that it does not reveal a challenge's trouble: no databases,
- * roles or warnings. The keys that stay are listed explicitly, so that a new key is hidden by default. The lab's state
- * only tells whether a run is changing it (`forming`) or not (`unknown`).
- * @param report the symptom that the learner is told, or empty
+ * roles or warnings. The keys that stay are listed explicitly, so that a new key is hidden by default. `state` becomes
+ * `forming` while a run changes the lab, and is otherwise `unknown`.
+ * @param symptom what the learner is told about the trouble; may be empty
  */
-export function concealLabView(view: LabView, report: string): LabView {
+export function concealLabView(view: LabView, symptom: string): LabView {
   const { name, request, recipeTitle, createdAt, runId, observed, networks, at, place, cli } = view;
   return {
     name,
@@ -67,12 +67,12 @@ export function concealLabView(view: LabView, report: string): LabView {
     databases: [],
     logical: { switches: [], routers: [], ports: [], chassis: [], nb: hiddenObservation, sb: hiddenObservation },
     entities: null,
-    warnings: [buildChallengeWarning(name, report)],
+    warnings: [buildChallengeWarning(name, symptom)],
   };
 }
 
 /** Strips a lab's summary in the list of labs, like {@link concealLabView}. */
-export function concealLabSummary(lab: LabSummary, report: string): LabSummary {
+export function concealLabSummary(lab: LabSummary, symptom: string): LabSummary {
   const { name, recipe, recipeTitle, createdAt, runId, owner, place } = lab;
   return {
     name,
@@ -92,6 +92,6 @@ export function concealLabSummary(lab: LabSummary, report: string): LabSummary {
       ...(host && { host }),
     })),
     databases: [],
-    warnings: [buildChallengeWarning(name, report)],
+    warnings: [buildChallengeWarning(name, symptom)],
   };
 }

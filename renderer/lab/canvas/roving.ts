@@ -5,8 +5,8 @@ import { getArrowDirection } from './canvas-keys.ts';
  * Returns the key of the only button in a group that Tab reaches (a roving tabindex): the selected one, or else the
  * first.
  */
-export function getTabStopKey(keys: readonly string[], selected: string | null): string | undefined {
-  return keys.find((key) => key === selected) ?? keys[0];
+export function getTabStopKey(keys: readonly string[], selectedKey: string | null): string | undefined {
+  return keys.find((key) => key === selectedKey) ?? keys[0];
 }
 
 /**
@@ -15,14 +15,14 @@ export function getTabStopKey(keys: readonly string[], selected: string | null):
  */
 export function handleRovingKey(event: KeyboardEvent & { readonly currentTarget: HTMLButtonElement }): void {
   const shortcut = findShortcut('node', event);
-  // `neighbour` is an arrow key, and `ends` is Home or End.
-  if (shortcut !== 'neighbour' && shortcut !== 'ends') return;
+  const isArrowKey = shortcut === 'neighbour';
+  const isHomeOrEnd = shortcut === 'ends';
+  if (!isArrowKey && !isHomeOrEnd) return;
   const buttons = [...(event.currentTarget.closest('[role="group"]')?.querySelectorAll('button') ?? [])];
   const step = ['left', 'up'].includes(getArrowDirection(event)) ? -1 : 1;
-  const targetButton =
-    shortcut === 'ends'
-      ? buttons.at(event.key === 'Home' ? 0 : -1)
-      : buttons[buttons.indexOf(event.currentTarget) + step];
+  const targetButton = isHomeOrEnd
+    ? buttons.at(event.key === 'Home' ? 0 : -1)
+    : buttons[buttons.indexOf(event.currentTarget) + step];
   event.preventDefault();
   targetButton?.focus();
   targetButton?.click();

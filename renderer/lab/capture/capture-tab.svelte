@@ -12,54 +12,61 @@
 
   // The dock's Capture tab: the status and buttons of the packet capture, and its packet list, sequence diagram or
   // traffic table.
-  const captures = getCapture();
-  const capture = $derived(captures.capture);
+  const captureState = getCapture();
+  const capture = $derived(captureState.capture);
 </script>
 
 {#if capture !== null}
   {@const { request, end } = capture}
   {@const notes = formatCaptureNotes(capture)}
   {@const scopeText = describeCaptureRequest(request)}
-  {@const endMark = end?.reason === 'failed' ? 'danger' : 'stopped'}
+  {@const isRunning = end === null}
+  {@const hasFailed = end?.reason === 'failed'}
+  {@const endMark = hasFailed ? 'danger' : 'stopped'}
   <div class="capture">
     <header>
       <div class="row views" role="group" aria-label={words.views.name}>
         {#each captureViews as view (view)}
-          <Button small kind="quiet" aria-pressed={captures.view === view} onclick={() => (captures.view = view)}>
+          <Button
+            small
+            kind="quiet"
+            aria-pressed={captureState.view === view}
+            onclick={() => (captureState.view = view)}
+          >
             {words.views[view]}
           </Button>
         {/each}
       </div>
       <p class="row state" title={scopeText}>
-        <Mark kind={end === null ? 'run' : endMark} size={14} />
-        <span class="unseen" role="status">{end === null ? words.running : words.ended}</span>
+        <Mark kind={isRunning ? 'run' : endMark} size={14} />
+        <span class="unseen" role="status">{isRunning ? words.running : words.ended}</span>
         <span class="cut">{words.sum(capture.packets, capture.bytes)} <span class="dim">{scopeText}</span></span>
       </p>
       <div class="row tools">
-        <Button small onclick={() => (end === null ? void captures.stop() : captures.open(request))}>
-          {end === null ? words.stop : words.again}
+        <Button small onclick={() => (isRunning ? void captureState.stop() : captureState.open(request))}>
+          {isRunning ? words.stop : words.again}
         </Button>
         <Button
           small
           icon={Download}
           title={words.saveHelp}
-          busy={captures.isSaving}
-          onclick={() => void captures.save()}
+          busy={captureState.isSaving}
+          onclick={() => void captureState.save()}
         >
           {words.save}
         </Button>
-        <Button small kind="quiet" icon={X} name={words.close} onclick={() => void captures.discard()} />
+        <Button small kind="quiet" icon={X} name={words.close} onclick={() => void captureState.discard()} />
       </div>
     </header>
     <div role="status">
-      {#if notes !== ''}<p class="notes cut {end?.reason === 'failed' ? 'c-danger' : 'c-warn'}" title={notes}>
+      {#if notes !== ''}<p class="notes cut {hasFailed ? 'c-danger' : 'c-warn'}" title={notes}>
           {notes}
         </p>{/if}
     </div>
     {#key capture.id}
-      {#if capture.packets === 0}<p class="none sub">{words.none(end === null)}</p>
-      {:else if captures.view === 'packets'}<PacketList {capture} />
-      {:else if captures.view === 'sequence'}<SequenceView {capture} />
+      {#if capture.packets === 0}<p class="none sub">{words.none(isRunning)}</p>
+      {:else if captureState.view === 'packets'}<PacketList {capture} />
+      {:else if captureState.view === 'sequence'}<SequenceView {capture} />
       {:else}<TrafficTable conversations={capture.conversations} />{/if}
     {/key}
   </div>

@@ -5,21 +5,28 @@
 
   /** A scrolling region of the Capture tab that stays at its end as content arrives, like `tail -f`. */
   interface Props {
-    name: string;
+    label: string;
     /** Whether the region follows its end. Scrolling up stops that, and a button resumes it. */
-    follows: boolean;
-    /** The scroll offset (`top`) and the visible height, in CSS pixels. */
-    top?: number;
-    height?: number;
+    isFollowing: boolean;
+    /** The scroll offset and the visible height, in CSS pixels. */
+    scrollOffset?: number;
+    visibleHeight?: number;
     children: Snippet;
   }
-  let { name, follows = $bindable(), top = $bindable(0), height = $bindable(0), children }: Props = $props();
+  let {
+    label,
+    isFollowing = $bindable(),
+    scrollOffset = $bindable(0),
+    visibleHeight = $bindable(0),
+    children,
+  }: Props = $props();
 
+  const endTolerancePx = 4;
   let box = $state<HTMLElement | null>(null);
   let contentHeight = $state(0);
 
   $effect(() => {
-    if (follows && height > 0) box?.scrollTo({ top: contentHeight });
+    if (isFollowing && visibleHeight > 0) box?.scrollTo({ top: contentHeight });
   });
 
   function onscroll({
@@ -27,25 +34,33 @@
   }: {
     currentTarget: HTMLElement;
   }): void {
-    const isAtEnd = scrollHeight - scrollTop - clientHeight < 4;
-    const hasScrolledUp = scrollTop < top;
-    if (isAtEnd) follows = true;
-    else if (hasScrolledUp) follows = false;
-    top = scrollTop;
+    const isAtEnd = scrollHeight - scrollTop - clientHeight < endTolerancePx;
+    const hasScrolledUp = scrollTop < scrollOffset;
+    if (isAtEnd) isFollowing = true;
+    else if (hasScrolledUp) isFollowing = false;
+    scrollOffset = scrollTop;
   }
 
-  function follow(): void {
-    follows = true;
+  function resumeFollowing(): void {
+    isFollowing = true;
     box?.focus();
   }
 </script>
 
 <!-- A region that scrolls must be reachable by keyboard. -->
 <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-<div bind:this={box} bind:clientHeight={height} class="box" role="region" aria-label={name} tabindex="0" {onscroll}>
+<div
+  bind:this={box}
+  bind:clientHeight={visibleHeight}
+  class="box"
+  role="region"
+  aria-label={label}
+  tabindex="0"
+  {onscroll}
+>
   <div bind:offsetHeight={contentHeight}>{@render children()}</div>
 </div>
-{#if !follows}<footer><Button small onclick={follow}>{words.follow}</Button></footer>{/if}
+{#if !isFollowing}<footer><Button small onclick={resumeFollowing}>{words.follow}</Button></footer>{/if}
 
 <style>
   .box {

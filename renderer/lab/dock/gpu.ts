@@ -2,8 +2,8 @@
  * Whether a WebGL renderer with this name uses a GPU. Terminals use WebGL only then, because software WebGL is slower
  * than xterm's DOM renderer.
  */
-export function isGpuRenderer(renderer: string): boolean {
-  return renderer !== '' && !/swiftshader|llvmpipe|softpipe|software|basic render|virgl/i.test(renderer);
+export function isGpuRenderer(rendererName: string): boolean {
+  return rendererName !== '' && !/swiftshader|llvmpipe|softpipe|software|basic render|virgl/i.test(rendererName);
 }
 
 let cachedRendererName: string | undefined;
@@ -17,9 +17,10 @@ export function hasGpu(): boolean {
   return isGpuRenderer(cachedRendererName);
 }
 
+/** Returns the name of the WebGL renderer, or '' if there is none or the browser hides it. */
 function readRendererName(): string {
   const context = document.createElement('canvas').getContext('webgl2');
-  const info = context?.getExtension('WEBGL_debug_renderer_info');
-  const name: unknown = info ? context?.getParameter(info.UNMASKED_RENDERER_WEBGL) : '';
+  const debugInfo = context?.getExtension('WEBGL_debug_renderer_info');
+  const name: unknown = debugInfo ? context?.getParameter(debugInfo.UNMASKED_RENDERER_WEBGL) : '';
   return typeof name === 'string' ? name : '';
 }

@@ -4,13 +4,15 @@
   import Icon from '../../parts/icon.svelte';
   import { labWords } from '../words.ts';
 
-  /** A scrolling part of the incident card. If content is hidden below, a button names it and scrolls down. */
+  /**
+   * A scrolling part of the incident panel. If content is hidden below, a button lists its headings and scrolls down.
+   */
   interface Props {
-    name: string;
-    /** The content. Each `h3` in it is taken as the name of the element that follows it. */
+    label: string;
+    /** The content. Each `h3` in it is the heading of the element that follows it. */
     children: Snippet;
   }
-  let { name, children }: Props = $props();
+  let { label, children }: Props = $props();
 
   /** Overflow up to this size is only a margin, and does not count as hidden content. */
   const marginPx = 16;
@@ -19,33 +21,35 @@
   /** The headings of the sections that extend below the visible area, or null if nothing is hidden there. */
   let hiddenHeadings = $state.raw<readonly string[] | null>(null);
 
-  function measure(): void {
+  function updateHiddenHeadings(): void {
     if (scrollBox === null || content === null) return;
     const { bottom } = scrollBox.getBoundingClientRect();
-    const isBelow = (element: Element | null) => (element?.getBoundingClientRect().bottom ?? 0) > bottom + 1;
-    const headings = [...content.querySelectorAll('h3')].filter((heading) => isBelow(heading.nextElementSibling));
+    const extendsBelowBox = (element: Element | null) => (element?.getBoundingClientRect().bottom ?? 0) > bottom + 1;
+    const headings = [...content.querySelectorAll('h3')].filter((heading) =>
+      extendsBelowBox(heading.nextElementSibling),
+    );
     const hasMore = scrollBox.scrollHeight - scrollBox.clientHeight - scrollBox.scrollTop > marginPx;
     hiddenHeadings = hasMore ? headings.map(({ textContent }) => textContent) : null;
   }
 
   $effect(() => {
     if (scrollBox === null || content === null) return;
-    let frame = 0;
+    let animationFrameId = 0;
     // Measure in the next frame: showing the button resizes the box, which is not allowed inside a ResizeObserver
     // callback.
     const observer = new ResizeObserver(() => {
-      cancelAnimationFrame(frame);
-      frame = requestAnimationFrame(measure);
+      cancelAnimationFrame(animationFrameId);
+      animationFrameId = requestAnimationFrame(updateHiddenHeadings);
     });
     for (const element of [scrollBox, content]) observer.observe(element);
     return () => {
       observer.disconnect();
-      cancelAnimationFrame(frame);
+      cancelAnimationFrame(animationFrameId);
     };
   });
 
   /** Scrolls down by one page. The button disappears at the end, so the focus moves to the box first. */
-  function scroll(): void {
+  function scrollDownOnePage(): void {
     scrollBox?.focus();
     scrollBox?.scrollBy({ top: scrollBox.clientHeight - marginPx });
   }
@@ -53,11 +57,11 @@
 
 <!-- Focusable, so that it can be scrolled with the keyboard. -->
 <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-<div class="box" bind:this={scrollBox} tabindex="0" role="group" aria-label={name} onscroll={measure}>
+<div class="box" bind:this={scrollBox} tabindex="0" role="group" aria-label={label} onscroll={updateHiddenHeadings}>
   <div bind:this={content}>{@render children()}</div>
 </div>
 {#if hiddenHeadings !== null}
-  <button type="button" onclick={scroll}>
+  <button type="button" onclick={scrollDownOnePage}>
     <Icon icon={ChevronDown} size={14} />{labWords.incident.more(hiddenHeadings)}
   </button>
 {/if}

@@ -4,10 +4,13 @@ import type { PartitionSides } from '../../../shared/links/overview.ts';
 export const getSideLetter = (index: number): string =>
   index < 26 ? String.fromCharCode(65 + index) : String(index + 1);
 
-/** Returns the name of a node's side of a partition, e.g. `B`, or `A+B` for a bridge. Returns null if it is on none. */
-export function findNodeSideName(sides: PartitionSides | null, node: string): string | null {
-  if (sides?.bridges.includes(node) === true)
-    return sides.groups.map((_group, index) => getSideLetter(index)).join('+');
-  const index = sides?.groups.findIndex((group) => group.includes(node)) ?? -1;
+/**
+ * Returns the name of a node's side of a partition, e.g. `B`. A bridge, which reaches all sides, gets e.g. `A+B`.
+ * Returns null if the node is on no side.
+ */
+export function findNodeSideName(partition: PartitionSides | null, node: string): string | null {
+  if (partition?.bridges.includes(node) === true)
+    return partition.groups.map((_group, index) => getSideLetter(index)).join('+');
+  const index = partition?.groups.findIndex((group) => group.includes(node)) ?? -1;
   return index < 0 ? null : getSideLetter(index);
 }

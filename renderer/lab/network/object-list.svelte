@@ -9,47 +9,45 @@
 
   /** The Network view as a list instead of a diagram: all switches and routers, or the results of the search. */
   interface Props {
-    shown: IndexedNetwork;
+    shownNetwork: IndexedNetwork;
     /** The height of the notes above the list, in CSS pixels. */
-    above: number;
+    notesHeightPx: number;
   }
-  let { shown, above }: Props = $props();
+  let { shownNetwork, notesHeightPx }: Props = $props();
 
   /** The maximum number of rows shown. More would make each update of a large network slow. */
   const maxRows = 200;
+  const topMarginPx = 48;
   const lab = getLab();
-  const network = getNetwork();
+  const networkState = getNetwork();
   /** Without a query, the switches and routers, but not their ports. */
   const objects = $derived(
-    network.query.trim() === ''
-      ? [...shown.objects.values()].filter(({ port }) => port === null)
-      : network.searchResults.flatMap((id) => shown.objects.get(id) ?? []),
+    networkState.query.trim() === ''
+      ? [...shownNetwork.objects.values()].filter(({ port }) => port === null)
+      : networkState.searchResults.flatMap((id) => shownNetwork.objects.get(id) ?? []),
   );
 
-  /**
-   * Lists the texts beside an object's name. `owner` is a switch or router, and `port` is null if the object is the
-   * owner itself. A port gets its owner, addresses and status. An owner gets its number of ports, and a switch also
-   * gets its subnets and a summary of faulty ports.
-   */
+  /** Lists the texts beside the name of a port, switch or router. */
   function listDetails(object: NetworkObject): readonly string[] {
+    // `owner` is the switch or router of a port, or else the object itself.
     const { kind, owner, port } = object;
     if (object.port !== null) {
       const addresses = object.kind === 'switch' ? object.port.ips : object.port.networks;
-      return [getRowTitle(owner), ...addresses, getPortStatus(shown, object).text];
+      return [getRowTitle(owner), ...addresses, getPortStatus(shownNetwork, object).text];
     }
-    const ports = words.ports(owner.ports.length);
+    const portCountText = words.ports(owner.ports.length);
     return kind === 'switch' && port === null
-      ? [...owner.subnets, ports, summarisePortProblems(owner.ports).text]
-      : [ports];
+      ? [...owner.subnets, portCountText, summarisePortProblems(owner.ports).text]
+      : [portCountText];
   }
 </script>
 
-<div class="list" style="top:{48 + above}px">
+<div class="list" style="top:{topMarginPx + notesHeightPx}px">
   <ul aria-label={words.view.listed}>
     {#each objects.slice(0, maxRows) as object (getNorthboundRow(object).id)}
       {@const row = getNorthboundRow(object)}
       <li>
-        <button aria-pressed={lab.selectedObjectId === row.id} onclick={() => network.select(row.id)}>
+        <button aria-pressed={lab.selectedObjectId === row.id} onclick={() => networkState.select(row.id)}>
           <KindIcon name={object.port === null ? object.kind : 'port'} />
           <b class="cut">{getRowTitle(row)}</b>
           <span class="cut sub">{listDetails(object).filter(Boolean).join(' · ')}</span>

@@ -12,41 +12,47 @@
   import TestFrame from './test-frame.svelte';
   import type { TestPreset, TestState } from './test-state.svelte.ts';
 
-  /** The test sheet's form for a drill. The user picks a fault and a node, and sees the plan and a forecast. */
+  /** The form for a drill in the test dialog. The user picks a fault and a node, and sees the plan and a forecast. */
   interface Props {
     view: LabView;
-    /** The choices with which the sheet was opened. */
-    asked: TestPreset;
+    /** The choices with which the dialog was opened. */
+    preset: TestPreset;
     tests: TestState;
     drills: DrillTasks;
   }
-  let { view, asked, tests, drills }: Props = $props();
+  let { view, preset, tests, drills }: Props = $props();
 
   const lab = getLab();
-  const { test, break: breakWords } = labWords;
-  const words = test.drill;
+  const { test: testWords, break: breakWords } = labWords;
+  const words = testWords.drill;
   const { database } = $derived(drills);
   const getLeader = () => (database === undefined ? null : getQuorum(database).leader);
 
-  let fault = $state(untrack(() => asked.fault ?? 'kill'));
+  let fault = $state(untrack(() => preset.fault ?? 'kill'));
   /**
-   * The target. It starts as the selected node or, if there is none or the fault was preset, as the leader. It is a
-   * node name, so that the drill matches the forecast even if another node leads by then.
+   * The target. It starts as the node that is selected on the canvas. If there is none, or the fault was preset, it
+   * starts as the leader. It is a name and not a role, so that the drill matches the forecast even if the leader
+   * changes.
    */
-  let chosenNode = $state(untrack(() => (asked.fault === undefined ? lab.node : null) ?? getLeader()));
-  let shouldRestore = $state(true);
+  let chosenNode = $state(untrack(() => (preset.fault === undefined ? lab.node : null) ?? getLeader()));
+  let shouldRepair = $state(true);
   const breakableNodes = $derived(view.nodes.map(({ name }) => name).filter((name) => drills.canBreak(fault, name)));
-  const node = $derived(breakableNodes.find((name) => name === chosenNode) ?? breakableNodes[0]);
-  const start = () => drills.begin(fault, node ?? '', shouldRestore);
+  const targetNode = $derived(breakableNodes.find((name) => name === chosenNode) ?? breakableNodes[0]);
+  function formatNodeOption(nodeName: string): string {
+    const leadership = describeLeadership(view, nodeName);
+    return leadership === null ? nodeName : `${nodeName}, ${leadership}`;
+  }
+
+  const startDrill = () => drills.begin(fault, targetNode ?? '', shouldRepair);
 </script>
 
 <TestFrame
   {tests}
-  onStart={start}
+  onStart={startDrill}
   startLabel={words.go}
-  commandArgs={node === undefined
+  commandArgs={targetNode === undefined
     ? null
-    : ['drill', view.name, '--fault', fault, '--target', node, ...(shouldRestore ? ['--restore'] : [])]}
+    : ['drill', view.name, '--fault', fault, '--target', targetNode, ...(shouldRepair ? ['--restore'] : [])]}
 >
   {#snippet choices()}
     <div role="radiogroup" aria-label={words.fault}>
@@ -60,36 +66,38 @@
         />
       {/each}
     </div>
-    {#if node !== undefined}
+    {#if targetNode !== undefined}
       <label class="node">
         <span class="dim t12">{words.node}</span>
-        <select value={node} onchange={({ currentTarget }) => (chosenNode = currentTarget.value)}>
+        <select value={targetNode} onchange={({ currentTarget }) => (chosenNode = currentTarget.value)}>
           {#each breakableNodes as name (name)}
-            <option value={name}>{[name, describeLeadership(view, name) ?? []].flat().join(', ')}</option>
+            <option value={name}>{formatNodeOption(name)}</option>
           {/each}
         </select>
       </label>
     {/if}
   {/snippet}
-  {#if node === undefined}
+  {#if targetNode === undefined}
     {#if tests.obstacle === null}<p class="sub">{words.noNode}</p>{/if}
   {:else}
     <div>
-      <h2>{breakWords.does[fault](node)}</h2>
+      <h2>{breakWords.does[fault](targetNode)}</h2>
       <p class="sub">{breakWords.means[fault]}.</p>
     </div>
     <dl>
-      <dt>{test.plan}</dt>
+      <dt>{testWords.plan}</dt>
       <dd>
         <ol>
-          {#each words.steps(database?.title ?? '', breakWords.does[fault](node)) as step (step)}<li>{step}</li>{/each}
+          {#each words.steps(database?.title ?? '', breakWords.does[fault](targetNode)) as step (step)}<li>
+              {step}
+            </li>{/each}
         </ol>
       </dd>
-      <dt>{test.forecast}</dt>
-      <dd><Unbroken text={describeNodeLoss(view, node, true)} /></dd>
-      <dt>{test.afterwards}</dt>
-      <dd><label><input type="checkbox" bind:checked={shouldRestore} />{words.restore(node)}</label></dd>
-      <dt>{test.data}</dt>
+      <dt>{testWords.forecast}</dt>
+      <dd><Unbroken text={describeNodeLoss(view, targetNode, /* isDrill */ true)} /></dd>
+      <dt>{testWords.afterwards}</dt>
+      <dd><label><input type="checkbox" bind:checked={shouldRepair} />{words.restore(targetNode)}</label></dd>
+      <dt>{testWords.data}</dt>
       <dd>{words.data}</dd>
     </dl>
   {/if}

@@ -13,8 +13,8 @@
   import type { TestState } from './test-state.svelte.ts';
 
   /**
-   * The test sheet's form for a proof, which tests the headline by breaking each node in turn. It shows the forecast
-   * for each node, and the plan.
+   * The form for a proof in the test dialog. A proof tests the headline by breaking each node in turn. The form shows
+   * the forecast for each node, and the plan.
    */
   interface Props {
     view: LabView;
@@ -22,21 +22,28 @@
   }
   let { view, tests }: Props = $props();
 
-  const { name: lab, client } = getLab();
-  const { test } = labWords;
-  const proofWords = test.proof;
-  // An empty `nodes` means all nodes. The preview is requested only once.
-  const preview = trackLatestResponse(() => untrack(() => client.call('proof.preview', { lab, nodes: [] })));
-  // Proves all nodes with the default timeout (`limit`, in seconds). `tests.follow` shows the run beside the canvas.
-  const start = () =>
-    tests.follow('prove', client.call('lab.prove', { lab, nodes: [], limit: proofTimeoutSeconds.usual }));
+  const { name: labName, client } = getLab();
+  const { test: testWords } = labWords;
+  const proofWords = testWords.proof;
+  /** An empty list of nodes selects all of them. */
+  const allNodes: string[] = [];
+  // The preview is requested only once.
+  const preview = trackLatestResponse(() =>
+    untrack(() => client.call('proof.preview', { lab: labName, nodes: allNodes })),
+  );
+  // Starts the proof with the default timeout (`limit`), and shows its run beside the canvas.
+  const startProof = () =>
+    tests.follow(
+      'prove',
+      client.call('lab.prove', { lab: labName, nodes: allNodes, limit: proofTimeoutSeconds.usual }),
+    );
 </script>
 
 <TestFrame
   {tests}
-  onStart={start}
+  onStart={startProof}
   startLabel={proofWords.go}
-  commandArgs={preview.value === null ? null : ['prove', lab]}
+  commandArgs={preview.value === null ? null : ['prove', labName]}
   planError={preview.error}
 >
   {#snippet choices()}
@@ -44,7 +51,7 @@
       <h3>{proofWords.nodes}</h3>
       <!-- Focusable, so that a long list can be scrolled with the keyboard. -->
       <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-      <ul tabindex="0" aria-label={test.forecast}>
+      <ul tabindex="0" aria-label={testWords.forecast}>
         {#each preview.value.nodes as node (node)}
           {@const { mark, text } = getNodeLossOutlook(view, node)}
           <li><Mark kind={mark} /><b>{node}</b><span class="sub t12">{text}</span></li>
@@ -59,12 +66,12 @@
     {@const [plan = '', ...afterwards] = describeProofPlan(preview.value)}
     <h2><Unbroken text={labWords.proof.ask(preview.value.headline)} /></h2>
     <dl>
-      <dt>{test.plan}</dt>
+      <dt>{testWords.plan}</dt>
       <dd><Unbroken text={plan} /></dd>
-      <dt>{test.afterwards}</dt>
+      <dt>{testWords.afterwards}</dt>
       <dd><Unbroken text={afterwards.join(' ')} /></dd>
     </dl>
-  {:else if preview.error === null}<p class="dim">{test.loading}</p>{/if}
+  {:else if preview.error === null}<p class="dim">{testWords.loading}</p>{/if}
 </TestFrame>
 
 <style>

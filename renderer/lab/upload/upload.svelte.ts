@@ -7,14 +7,14 @@ import { sendFiles } from './send-files.ts';
 
 /** The state of the upload dialog, from choosing the files for a node until they have been copied. */
 export class UploadState {
-  #picked = $state.raw<readonly PickedEntry[]>([]);
+  #pickedEntries = $state.raw<readonly PickedEntry[]>([]);
   #folder = $state('/root');
   /**
-   * `asking`: waiting for the user. `listing`: dropped folders are being read. `sending`: data is being uploaded.
-   * `placing`: all data has arrived, and is being moved into the folder.
+   * The dialog waits for the user (`asking`), reads dropped folders (`listing`), uploads the data (`sending`), or moves
+   * it into the target folder (`placing`).
    */
   #stage = $state<'asking' | 'listing' | 'sending' | 'placing'>('asking');
-  #existing = $state.raw<readonly string[]>([]);
+  #conflictingNames = $state.raw<readonly string[]>([]);
   #sentBytes = $state(0);
   #error = $state.raw<WireError | null>(null);
   readonly #canceller = new AbortController();
@@ -26,14 +26,14 @@ export class UploadState {
   ) {}
 
   get picked(): readonly PickedEntry[] {
-    return this.#picked;
+    return this.#pickedEntries;
   }
   get stage() {
     return this.#stage;
   }
-  /** The chosen names that already exist in the folder. The next {@link copy} replaces them. */
+  /** The chosen names that already exist in the target folder. The next {@link copy} replaces them. */
   get existing(): readonly string[] {
-    return this.#existing;
+    return this.#conflictingNames;
   }
   /** The number of bytes sent so far. */
   get sentBytes(): number {
@@ -48,37 +48,43 @@ export class UploadState {
   }
   set folder(folder: string) {
     this.#folder = folder;
-    this.#existing = [];
+    this.#conflictingNames = [];
     this.#error = null;
   }
 
   /** Replaces the chosen files. An empty list leaves the choice unchanged. */
-  async setFiles(picking: Promise<readonly PickedEntry[]>): Promise<void> {
-    await this.#attempt('listing', async () => {
-      const picked = await picking;
-      if (listPickedNames(picked).length > uploadLimits.names)
+  async setFiles(pendingEntries: Promise<readonly PickedEntry[]>): Promise<void> {
+    await this.#runStage('listing', async () => {
+      const entries = await pendingEntries;
+      if (listPickedNames(entries).length > uploadLimits.names)
         throw new Error(labWords.upload.tooMany(uploadLimits.names));
-      if (picked.length === 0) return;
-      this.#picked = picked;
-      this.#existing = [];
+      if (entries.length === 0) return;
+      this.#pickedEntries = entries;
+      this.#conflictingNames = [];
     });
   }
 
   /**
    * Copies the chosen files into the node. If some names already exist there, the first call only records them in
-   * `existing`, for the user to see. A second call then replaces those files.
-   * @returns false if the copy failed, or stopped to show existing names
+   * `conflictingNames`, for the user to see. A second call then replaces those files.
+   * @returns false if the copy failed, or stopped to show conflicting names
    */
   copy(): Promise<boolean> {
-    return this.#attempt('sending', async () => {
+    return this.#runStage('sending', async () => {
       const { signal } = this.#canceller;
-      const target = { lab: this.lab, node: this.node, folder: this.#folder, names: listPickedNames(this.#picked) };
-      const namesShownToUser = this.#existing;
+      const target = {
+        lab: this.lab,
+        node: this.node,
+        folder: this.#folder,
+        names: listPickedNames(this.#pickedEntries),
+      };
+      const namesShownToUser = this.#conflictingNames;
       this.#sentBytes = 0;
       const namesToReplace = [...(await this.client.call('upload.existing', target, signal))];
-      this.#existing = namesToReplace;
-      if (namesToReplace.some((name) => !namesShownToUser.includes(name))) return false;
-      await sendFiles(this.client, { ...target, replace: namesToReplace }, this.#picked, {
+      this.#conflictingNames = namesToReplace;
+      const needsConfirmation = namesToReplace.some((name) => !namesShownToUser.includes(name));
+      if (needsConfirmation) return false;
+      await sendFiles(this.client, { ...target, replace: namesToReplace }, this.#pickedEntries, {
         onProgress: (bytes) => (this.#sentBytes = bytes),
         onArrived: () => (this.#stage = 'placing'),
         signal,
@@ -92,10 +98,10 @@ export class UploadState {
   }
 
   /**
-   * Runs `work` in a stage, and records its error. Returns whether it returned true. Does nothing unless the stage is
-   * `asking`.
+   * Enters a stage, runs `work` and records any error. Does nothing while other work is running.
+   * @returns true only if `work` ran and returned true
    */
-  async #attempt(stage: 'listing' | 'sending', work: () => Promise<boolean | undefined>): Promise<boolean> {
+  async #runStage(stage: 'listing' | 'sending', work: () => Promise<boolean | undefined>): Promise<boolean> {
     if (this.#stage !== 'asking') return false;
     this.#stage = stage;
     this.#error = null;

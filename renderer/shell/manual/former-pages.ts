@@ -1,9 +1,8 @@
 /**
- * The pages of earlier releases of the manual that have been merged into other pages. Each entry has the old file name,
- * the old title, and the heading under which the text is now. Released versions and their users refer to the old names,
- * so the command palette finds the heading by the old file name and title.
+ * The former pages of the manual, which have been merged into other pages. Users may still know them, so the command
+ * palette finds each one's new heading by its old file name and title.
  */
-export const formerPages: readonly (readonly [file: string, title: string, now: string])[] = [
+export const formerPages: readonly (readonly [oldFile: string, oldTitle: string, newHeading: string])[] = [
   ['app.md', 'A tour of the screen', 'app.md#the-app'],
   ['architecture.md', 'Architecture', 'architecture.md#architecture'],
   ['benchmarks.md', 'Benchmarks', 'reference/benchmarks.md#benchmarks'],
@@ -35,6 +34,6 @@ export const formerPages: readonly (readonly [file: string, title: string, now: 
 
 /** Lists the former file names and titles of a heading, as search keywords for the palette. */
 export const listFormerPageNames = (path: string, anchor: string): readonly string[] =>
-  formerPages.flatMap(([file, title, target]) =>
-    `docs/${target}` === `${path}#${anchor}` ? [`docs/${file}`, title] : [],
+  formerPages.flatMap(([oldFile, oldTitle, newHeading]) =>
+    `docs/${newHeading}` === `${path}#${anchor}` ? [`docs/${oldFile}`, oldTitle] : [],
   );

@@ -9,22 +9,23 @@ import type { BuiltManualPage } from './tree.ts';
  */
 export function buildManualSectionActions(
   pages: readonly (BuiltManualPage & { readonly path: string })[],
-  open: (path: string, anchor: string) => void,
+  openSection: (path: string, anchor: string) => void,
 ): readonly PaletteAction[] {
   return pages.flatMap(({ path, title, sections }) =>
-    sections.flatMap(({ heading, anchor, keys }, index): PaletteAction[] => {
-      const keywords = [keys, ...listFormerPageNames(path, anchor)].join(' ');
-      return index === 0 && keywords === ''
+    sections.flatMap(({ heading, anchor, keys: ownKeywords }, index): PaletteAction[] => {
+      const keywords = [ownKeywords, ...listFormerPageNames(path, anchor)].join(' ');
+      const isPageTitle = index === 0;
+      return isPageTitle && keywords === ''
         ? []
         : [
             {
               // The id uses the index, because a page can have the same heading twice.
               id: `manual:${path}:${index}`,
               group: words.palette.groups.help,
-              title: words.manual.page(index === 0 ? heading : `${title}, ${heading}`),
+              title: words.manual.page(isPageTitle ? heading : `${title}, ${heading}`),
               keywords,
               lookUp: true,
-              run: () => open(path, anchor),
+              run: () => openSection(path, anchor),
             },
           ];
     }),

@@ -16,13 +16,13 @@ import type { RecipeFolderVersions } from './versions.ts';
 /** What the user's approvals allow a version of a recipe folder to do. */
 export interface RecipePermissions {
   /**
-   * The extent of the approval. `nodes` allows only creating nodes from an existing image. It applies if the user has
-   * seen only the recipe.yaml from a lab's labels, and not the Dockerfile.
+   * How much is approved. `nodes` only allows creating nodes from an existing image. It results from a partial approval
+   * (see `RecipeApprovals`).
    */
   readonly extent: 'nothing' | 'nodes' | 'all';
   /**
-   * The needs (privileges that the recipe requests for its nodes) that weaken host isolation and that the user has
-   * explicitly allowed.
+   * The needs that weaken host isolation and that the user has explicitly allowed. A need is a privilege that the
+   * recipe requests for its nodes.
    */
   readonly allowedNeeds: readonly string[];
   /**
@@ -38,8 +38,10 @@ const listNeeds = ({ file }: CompiledVersion) => file.needs.map(({ need }) => ne
  * Decides which versions of recipe folders may run. A version is the content of a folder at one time, identified by its
  * hash. It contains untrusted code, so it must be one of:
  * - shipped with Quorate;
- * - approved by the user. An approval is `partial` if the user has seen only the recipe.yaml from a lab's labels;
+ * - approved by the user;
  * - in a folder that the user trusts, with the same name as before and no new needs.
+ *
+ * An approval is *partial* if the user has not seen the files, but only the copy of recipe.yaml in a lab's labels.
  */
 export class RecipeApprovals {
   constructor(private readonly versions: RecipeFolderVersions) {}
@@ -48,106 +50,109 @@ export class RecipeApprovals {
   getPermissions(version: CompiledVersion): RecipePermissions {
     const needs = listNeeds(version);
     if (this.versions.isShipped(version)) return { extent: 'all', allowedNeeds: needs };
-    const { approvals, trusted } = this.versions.approvalStore.records();
+    const { approvals, trusted: trustedFolders } = this.versions.approvalStore.records();
     const approval = approvals.find(({ hash }) => hash === version.hash);
-    const trust = trusted.find(
+    const currentFolder = this.versions.findFolder(version);
+    const trust = trustedFolders.find(
       (trustedFolder) =>
-        trustedFolder.folder === this.versions.findFolder(version) &&
+        trustedFolder.folder === currentFolder &&
         trustedFolder.name === version.file.name &&
         needs.every((need) => trustedFolder.needs.includes(need)),
     );
-    const allowed = [...(approval?.allowed ?? []), ...(trust?.allowed ?? [])];
-    const currentFolder = this.versions.findFolder(version);
+    const allowedNeeds = [...(approval?.allowed ?? []), ...(trust?.allowed ?? [])];
     const isMoved = currentFolder !== undefined && currentFolder !== approval?.folder;
     if (approval !== undefined && approval.partial !== true)
-      return { extent: 'all', allowedNeeds: allowed, isUnrecorded: isMoved };
-    if (trust !== undefined) return { extent: 'all', allowedNeeds: allowed, isUnrecorded: true };
+      return { extent: 'all', allowedNeeds, isUnrecorded: isMoved };
+    if (trust !== undefined) return { extent: 'all', allowedNeeds, isUnrecorded: true };
     // A partial approval covers only recipe.yaml. Once all files are available, the user has to review them.
-    return {
-      extent: approval === undefined || this.versions.wasRead(version) ? 'nothing' : 'nodes',
-      allowedNeeds: allowed,
-    };
+    const isPartialApprovalEnough = approval !== undefined && !this.versions.wasRead(version);
+    return { extent: isPartialApprovalEnough ? 'nodes' : 'nothing', allowedNeeds };
   }
 
   /**
    * Stores the user's approval of a version, and a copy of its files.
-   * @param add also list the version in the catalogue under the recipe's name
+   * @param addsToCatalogue also list the version in the catalogue under the recipe's name
    * @param trustFolder also approve later versions in the same folder
-   * @param allow the needs that weaken host isolation and that the user allows
+   * @param needsToAllow the needs that weaken host isolation and that the user allows
    * @throws LabError 'input/invalid'
    */
   async approve(
     version: CompiledVersion,
-    { add, trustFolder, allow = [] }: Omit<RecipeApproval, 'hash'>,
+    { add: addsToCatalogue, trustFolder, allow: needsToAllow = [] }: Omit<RecipeApproval, 'hash'>,
   ): Promise<void> {
     const { hash, manifest, file } = version;
-    const refuse = (field: string, message: string, fix: string) =>
+    const createInputError = (field: string, message: string, fix: string) =>
       new LabError('input/invalid', message, { field, fix });
-    const hostNeeds: readonly string[] = listNeeds(version).filter(weakensHostIsolation);
-    const unknownNeed = allow.find((need) => !hostNeeds.includes(need));
+    const isolationWeakeningNeeds: readonly string[] = listNeeds(version).filter(weakensHostIsolation);
+    const unknownNeed = needsToAllow.find((need) => !isolationWeakeningNeeds.includes(need));
     if (unknownNeed !== undefined)
-      throw refuse(
+      throw createInputError(
         'allow',
         `${file.name} has no need "${unknownNeed}" that has to be allowed.`,
-        hostNeeds.length === 0 ? 'Leave it out.' : `It has ${formatList(hostNeeds)}.`,
+        isolationWeakeningNeeds.length === 0 ? 'Leave it out.' : `It has ${formatList(isolationWeakeningNeeds)}.`,
       );
     const wouldHideShippedRecipe =
-      add === true &&
+      addsToCatalogue === true &&
       this.versions.shippedNames().includes(file.name) &&
       this.versions.findByName(file.name) === this.versions.findShipped(file.name);
     if (wouldHideShippedRecipe)
-      throw refuse(
+      throw createInputError(
         'name',
         `Quorate has a recipe "${file.name}" itself.`,
         'Change `name` in recipe.yaml, or deploy the folder without adding it.',
       );
     const folder = this.versions.findFolder(version);
     if (trustFolder === true && folder === undefined)
-      throw refuse(
+      throw createInputError(
         'trustFolder',
         'Only a folder whose path is known can be trusted.',
         'Pass its path to the command line.',
       );
     const files = this.versions.files(version);
-    // Without the files, only a partial approval is possible. It is refused if the recipe is to be added, or if this
-    // process has read the files earlier, since the user then has to review them.
-    if (files === null && (add === true || this.versions.wasRead(version)))
-      throw refuse(
+    const isPartial = files === null;
+    // Without the files, only a partial approval is possible. That is not enough to add a recipe. Nor is it enough if
+    // this process has seen the files, since the user then has to review them.
+    if (isPartial && (addsToCatalogue === true || this.versions.wasRead(version)))
+      throw createInputError(
         'hash',
         `The files of this version of ${file.name} have changed or are gone.`,
         'Open its folder again.',
       );
-    const allowed = [...new Set([...this.getPermissions(version).allowedNeeds, ...allow])].filter((need) =>
-      hostNeeds.includes(need),
+    const allowedNeeds = [...new Set([...this.getPermissions(version).allowedNeeds, ...needsToAllow])].filter((need) =>
+      isolationWeakeningNeeds.includes(need),
     );
     const approval = {
       hash,
       name: file.name,
+      // The digests of the files that the image is built from, and of all other files.
       build: manifest.build,
       other: manifest.other,
-      allowed,
+      allowed: allowedNeeds,
       ...(folder === undefined ? {} : { folder }),
-      ...(add === true ? { added: true as const } : {}),
-      ...(files === null ? { partial: true as const } : {}),
+      ...(addsToCatalogue === true ? { added: true as const } : {}),
+      ...(isPartial ? { partial: true as const } : {}),
     };
     const trust =
       trustFolder === true && folder !== undefined
-        ? { folder, name: file.name, needs: listNeeds(version), allowed }
+        ? { folder, name: file.name, needs: listNeeds(version), allowed: allowedNeeds }
         : undefined;
     await this.versions.approvalStore.change(
       (records) => addApprovalRecord(records, approval, trust),
-      files === null ? undefined : { hash, files },
+      isPartial ? undefined : { hash, files },
     );
   }
 
   /** Revokes all approvals of a recipe. @throws LabError 'input/unknown' if it has none */
   async remove(name: string): Promise<void> {
     await this.versions.approvalStore.change((records) => {
-      const names = [...new Set([...records.approvals, ...records.trusted].map((one) => one.name))];
-      if (names.includes(name)) return removeRecipeRecords(records, name);
+      const approvedNames = [...new Set([...records.approvals, ...records.trusted].map((one) => one.name))];
+      if (approvedNames.includes(name)) return removeRecipeRecords(records, name);
       throw new LabError('input/unknown', `You have no recipe "${name}" of your own.`, {
         field: 'name',
-        fix: names.length === 0 ? 'Those of Quorate cannot be removed.' : `Yours: ${names.toSorted().join(', ')}.`,
+        fix:
+          approvedNames.length === 0
+            ? 'Those of Quorate cannot be removed.'
+            : `Yours: ${approvedNames.toSorted().join(', ')}.`,
       });
     });
   }
@@ -168,7 +173,7 @@ export class RecipeApprovals {
     if (isOwnLab) return;
     const version = this.versions.getLabVersion(request.recipe, hash, labNetworks);
     const { extent, allowedNeeds, isUnrecorded } = this.getPermissions(version);
-    if (extent === 'nothing') throw unapprovedError(version);
+    if (extent === 'nothing') throw createUnapprovedError(version);
     // Ignore the needs of virtual machines: each has its own kernel, so its privileges cannot affect the host.
     const isVirtual = (node: NodeSpec) => usesVirtualMachines(request) && (request.on === 'vm' || node.vm === true);
     const needs = nodes.flatMap((node) => (isVirtual(node) ? [] : node.needs));
@@ -193,16 +198,16 @@ export class RecipeApprovals {
   /**
    * Returns the files from which to build a recipe's image. Only the files of a shipped or approved version are ever
    * built.
-   * @param build the digest of the files that the image is built from
+   * @param buildDigest the digest of the files that the image is built from
    * @throws LabError 'image/unavailable'
    */
-  getFilesToBuild(name: string, build: string): readonly TarFile[] {
+  getFilesToBuild(name: string, buildDigest: string): readonly TarFile[] {
     const { approvalStore } = this.versions;
     const shipped = this.versions.findShipped(name);
     const matchingApprovals = approvalStore
       .records()
-      .approvals.filter((one) => one.build === build && one.partial !== true);
-    let files = shipped?.manifest.build === build ? this.versions.files(shipped) : null;
+      .approvals.filter((one) => one.build === buildDigest && one.partial !== true);
+    let files = shipped?.manifest.build === buildDigest ? this.versions.files(shipped) : null;
     for (const { hash } of matchingApprovals) {
       const version = this.versions.findByHash(hash);
       files ??= version === undefined ? null : this.versions.files(version);
@@ -218,7 +223,7 @@ export class RecipeApprovals {
   }
 }
 
-const unapprovedError = ({ hash, file }: CompiledVersion) =>
+const createUnapprovedError = ({ hash, file }: CompiledVersion) =>
   new LabError('input/unapproved', `You have not approved version ${shortHash(hash)} of the recipe ${file.name}.`, {
     field: 'recipe',
     fix: 'Nothing of it has run. Add its folder, which first shows what it does.',

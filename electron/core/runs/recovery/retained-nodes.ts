@@ -10,20 +10,21 @@ import type { RunsDeps } from '../deps.ts';
 import { planInspectTimeoutMs } from '../read-lab.ts';
 import { getNodeChangeTime, listContainerIds } from './open-changes.ts';
 
-// A quorum recovery rebuilds a cluster from one survivor, and abandons the other nodes (`gaveUp`). The recovery deletes
-// the abandoned nodes last, and until then they are "retained". Its record is stored in `openChanges`, where the field
-// `rest` describes the recovery's action. This file uses the record to resume an interrupted recovery, and to keep the
-// retained nodes from coming back as a second cluster.
+// A quorum recovery rebuilds a cluster from one survivor, and abandons the other nodes. The abandoned nodes are
+// retained until the recovery's last step deletes them. A recovery stores a record when it begins. This file uses that
+// record to resume an interrupted recovery, and to keep the retained nodes from coming back as a second cluster.
 
 type Deps = Pick<RunsDeps, 'labs' | 'openChanges'>;
 
 /** Returns the lab's unfinished recovery, with the abandoned nodes that still exist, or null if there is none. */
 async function findOpenRecovery({ labs, openChanges }: Deps, lab: string) {
   const recovery = await openChanges?.findApplicable(lab, () => labs.find(lab));
+  // `rest` is what remains to be done. Of all unfinished changes, only a recovery has an action there.
   if (recovery?.rest.do !== 'action') return null;
+  const { action, node: survivor, gaveUp: abandonedNodes } = recovery.rest;
   const { nodes } = await labs.find(lab);
-  const retained = recovery.rest.gaveUp.filter((name) => nodes.some(({ node }) => node === name));
-  return { ...recovery.rest, title: recovery.title, retained };
+  const retainedNodes = abandonedNodes.filter((name) => nodes.some(({ node }) => node === name));
+  return { action, survivor, abandonedNodes, title: recovery.title, retainedNodes };
 }
 
 /**
@@ -36,13 +37,13 @@ export async function findResumedRecovery(
   input: ActionInput,
 ): Promise<Pick<ActionRequest, 'gaveUp'>> {
   const recovery = await findOpenRecovery(deps, lab);
-  const isSameAction = recovery?.action === input.action && recovery.node === (input.node ?? null);
-  return isSameAction ? { gaveUp: recovery.gaveUp } : {};
+  const isSameAction = recovery?.action === input.action && recovery.survivor === (input.node ?? null);
+  return isSameAction ? { gaveUp: recovery.abandonedNodes } : {};
 }
 
 /**
- * For an action that abandons nodes, inserts a step that stores the recovery's record before the first command. The
- * guard has passed by then, so `quorate finish` does not run it again.
+ * For an action that abandons nodes, inserts a step that stores the recovery's record before the first command that
+ * changes anything. The guard has passed by then, so `quorate finish` does not run it again.
  */
 export function withRecoveryRecord(
   { engine, openChanges }: RunsDeps,
@@ -51,19 +52,19 @@ export function withRecoveryRecord(
   {
     title,
     steps,
-    gaveUp,
+    gaveUp: abandonedNodes,
   }: { readonly title: string; readonly steps: readonly Step[]; readonly gaveUp?: readonly string[] },
 ): readonly Step[] {
-  if (gaveUp === undefined) return steps;
-  const run = async () => {
-    const found = await engine.list(lab);
+  if (abandonedNodes === undefined) return steps;
+  const storeRecord = async () => {
+    const resources = await engine.list(lab);
     await openChanges?.store(lab, {
       title,
-      containers: listContainerIds(found, gaveUp),
-      retained: found.nodes
-        .filter((one) => gaveUp.includes(one.node))
-        .map((one) => ({ id: one.id, since: getNodeChangeTime(one) })),
-      rest: { do: 'action', action, node: node ?? null, gaveUp, settings },
+      containers: listContainerIds(resources, abandonedNodes),
+      retained: resources.nodes
+        .filter((container) => abandonedNodes.includes(container.node))
+        .map((container) => ({ id: container.id, since: getNodeChangeTime(container) })),
+      rest: { do: 'action', action, node: node ?? null, gaveUp: abandonedNodes, settings },
     });
   };
   const firstChangeIndex = steps.findIndex((step) => step.kind === 'commands' && !isCheckStep(step));
@@ -73,16 +74,17 @@ export function withRecoveryRecord(
     title: 'Record the start of the recovery',
     timeout: 30_000,
     lines: [],
-    run,
+    run: storeRecord,
   });
 }
 
 /** Returns the advice after a failed recovery, or null if none is in progress; see `RunPlan.advice`. */
 export async function getRecoveryAdvice(deps: Deps, lab: string): Promise<string | null> {
-  const { retained } = (await findOpenRecovery(deps, lab)) ?? {};
-  if (retained === undefined) return null;
-  const retainedText = `${formatList(retained)} still ${plural(retained.length, 'has its disk', 'have their disks')}. `;
-  return `${retained.length === 0 ? '' : retainedText}Once the cause is repaired, ${quoteRemedy(lab, { do: 'finish' })} completes the recovery.`;
+  const recovery = await findOpenRecovery(deps, lab);
+  if (recovery === null) return null;
+  const { retainedNodes } = recovery;
+  const retainedText = `${formatList(retainedNodes)} still ${plural(retainedNodes.length, 'has its disk', 'have their disks')}. `;
+  return `${retainedNodes.length === 0 ? '' : retainedText}Once the cause is repaired, ${quoteRemedy(lab, { do: 'finish' })} completes the recovery.`;
 }
 
 /**
@@ -91,7 +93,7 @@ export async function getRecoveryAdvice(deps: Deps, lab: string): Promise<string
  */
 export async function refuseDuringRecovery(deps: Deps, lab: string): Promise<void> {
   const recovery = await findOpenRecovery(deps, lab);
-  if (recovery === null || recovery.retained.length === 0) return;
+  if (recovery === null || recovery.retainedNodes.length === 0) return;
   throw new LabError('input/invalid', `No node can join, because "${recovery.title}" has not run to its end.`, {
     field: 'node',
     fix: `Complete it first: ${quoteRemedy(lab, { do: 'finish' })}`,
@@ -106,12 +108,12 @@ export async function refuseDuringRecovery(deps: Deps, lab: string): Promise<voi
 export async function refuseSecondCluster(
   deps: Deps,
   lab: string,
-  returning: readonly string[],
+  startingNodes: readonly string[],
   howToForce: string,
 ): Promise<void> {
   const recovery = await findOpenRecovery(deps, lab);
-  const returningAbandonedNodes = returning.filter((node) => recovery?.retained.includes(node));
-  const survivor = recovery?.node ?? null;
+  const returningAbandonedNodes = startingNodes.filter((node) => recovery?.retainedNodes.includes(node));
+  const survivor = recovery?.survivor ?? null;
   if (survivor === null || returningAbandonedNodes.length === 0) return;
   const { databases } = await deps.labs.inspect(lab, { timeout: planInspectTimeoutMs });
   // The survivor runs a database alone if it leads that database, or lists itself as the only server.

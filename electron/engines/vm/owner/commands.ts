@@ -20,8 +20,9 @@ export interface ExecCreateBody {
 interface Command {
   readonly node: MachineNode;
   readonly body: ExecCreateBody;
+  /** The SSH channel with the command's streams. Null until the command is started. */
   channel: ClientChannel | null;
-  /** The exit code; null until the command has exited. */
+  /** Null until the command has exited. */
   code: number | null;
 }
 
@@ -44,31 +45,31 @@ export class ExecRegistry {
   }
 
   get(id: string): object {
-    const { channel, code } = this.#require(id);
+    const { channel, code } = this.#requireCommand(id);
     return { ID: id, Running: channel !== null && code === null, ExitCode: code };
   }
 
   resize(id: string, rows: number, columns: number): void {
-    this.#require(id).channel?.setWindow(rows, columns, 0, 0);
+    this.#requireCommand(id).channel?.setWindow(rows, columns, 0, 0);
   }
 
-  /** Starts a command. Its streams use the client's connection as soon as `accept` has sent the response. */
-  async start(id: string, socket: Socket, accept: () => void): Promise<void> {
-    const command = this.#require(id);
+  /** Starts a command. After `sendResponse`, the client's connection carries the command's streams. */
+  async start(id: string, socket: Socket, sendResponse: () => void): Promise<void> {
+    const command = this.#requireCommand(id);
     const { node, body } = command;
     const { agent } = requireRunningMachine(node);
     const tty = body.Tty === true;
     const channel = await agent.start({ argv: body.Cmd, environment: body.Env ?? [], tty });
     command.channel = channel;
-    accept();
+    sendResponse();
     channel.on('exit', (code: number | null) => (command.code = code ?? machineExitedCode));
     channel.on('close', () => {
       command.code ??= machineExitedCode;
       socket.end();
     });
     const streamNumbers = { stdout: 1, stderr: 2 } as const;
-    forward(channel, socket, tty ? null : streamNumbers.stdout);
-    forward(channel.stderr, socket, tty ? null : streamNumbers.stderr);
+    forwardOutput(channel, socket, tty ? null : streamNumbers.stdout);
+    forwardOutput(channel.stderr, socket, tty ? null : streamNumbers.stderr);
     if (body.AttachStdin === true) socket.pipe(channel);
     else {
       channel.end();
@@ -79,7 +80,7 @@ export class ExecRegistry {
     socket.on('close', () => channel.close());
   }
 
-  #require(id: string): Command {
+  #requireCommand(id: string): Command {
     const command = this.#commands.get(id);
     if (command === undefined) throw new OwnerApiError(404, `No such exec instance: ${id}`);
     return command;
@@ -100,14 +101,14 @@ function requireRunningMachine(node: MachineNode): NonNullable<MachineNode['mach
 /**
  * Sends output to the client, with backpressure. Without a terminal, stdout and stderr share the connection: each chunk
  * gets Docker's 8-byte header, with the stream number in byte 0 and the length in bytes 4 to 7.
- * @param stream 1 for stdout, 2 for stderr; null for a terminal, whose output has no headers
+ * @param streamNumber 1 for stdout, 2 for stderr; null for a terminal, whose output has no headers
  */
-function forward(output: NodeJS.ReadableStream, socket: Socket, stream: 1 | 2 | null): void {
+function forwardOutput(output: NodeJS.ReadableStream, socket: Socket, streamNumber: 1 | 2 | null): void {
   output.on('data', (bytes: Buffer) => {
     if (!socket.writable) return;
-    if (stream !== null) {
+    if (streamNumber !== null) {
       const header = Buffer.alloc(8);
-      header[0] = stream;
+      header[0] = streamNumber;
       header.writeUInt32BE(bytes.length, 4);
       socket.write(header);
     }

@@ -17,8 +17,8 @@ interface PendingCommand {
 }
 
 /**
- * The timeout for a response. It can be short, because commands only start long work such as saving memory, and do not
- * wait for it.
+ * The timeout for a response. It can be short, because a command such as saving memory only starts the work, and does
+ * not wait for it.
  */
 const responseTimeoutMs = 30_000;
 
@@ -41,21 +41,21 @@ export class QmpClient {
     createInterface({ input: socket }).on('line', (line) => this.#handleMessage(JSON.parse(line) as Message));
   }
 
-  /** Connects to a machine that may have only just started. @param isRunning checks whether it still runs */
-  static async open(path: string, isRunning: () => Promise<boolean>): Promise<QmpClient> {
-    const socket = await connectToQemuSocket(path, isRunning);
+  /** Connects to a machine that may have only just started. @param isRunning checks whether QEMU still runs */
+  static async open(socketPath: string, isRunning: () => Promise<boolean>): Promise<QmpClient> {
+    const socket = await connectToQemuSocket(socketPath, isRunning);
     const qmp = new QmpClient(socket);
     await qmp.run('qmp_capabilities');
     return qmp;
   }
 
-  async run<T>(execute: string, args: object = {}): Promise<T> {
+  async run<T>(command: string, args: object = {}): Promise<T> {
     if (this.socket.destroyed) throw new Error('The machine has ended.');
     const id = ++this.#lastId;
     const response = new Promise<unknown>((resolve, reject) => this.#pendingCommands.set(id, { resolve, reject }));
-    this.socket.write(`${JSON.stringify({ execute, arguments: args, id })}\n`);
+    this.socket.write(`${JSON.stringify({ execute: command, arguments: args, id })}\n`);
     const createTimeoutError = () =>
-      new Error(`The machine did not respond to ${execute} within ${responseTimeoutMs / 1000} s.`);
+      new Error(`The machine did not respond to ${command} within ${responseTimeoutMs / 1000} s.`);
     try {
       return (await withTimeout(response, responseTimeoutMs, createTimeoutError, { ref: false })) as T;
     } finally {
@@ -64,22 +64,23 @@ export class QmpClient {
   }
 
   #handleMessage({ id, error, return: value }: Message): void {
-    // Events have no id, and are ignored because no command has the id 0.
-    const pending = this.#pendingCommands.get(id ?? 0);
+    const isEvent = id === undefined;
+    if (isEvent) return;
+    const pending = this.#pendingCommands.get(id);
     if (error === undefined) pending?.resolve(value);
     else pending?.reject(new Error(error.desc));
   }
 }
 
 /** Connects to a socket of QEMU, retrying while QEMU runs, since it creates its sockets shortly after starting. */
-export async function connectToQemuSocket(path: string, isRunning: () => Promise<boolean>): Promise<Socket> {
+export async function connectToQemuSocket(socketPath: string, isRunning: () => Promise<boolean>): Promise<Socket> {
   for (;;) {
-    const socket = connect(path);
-    const opened = await once(socket, 'connect').then(
+    const socket = connect(socketPath);
+    const isConnected = await once(socket, 'connect').then(
       () => true,
       () => false,
     );
-    if (opened) return socket;
+    if (isConnected) return socket;
     if (!(await isRunning())) throw new Error('The machine has ended.');
     await setTimeout(20);
   }

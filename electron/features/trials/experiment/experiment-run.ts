@@ -78,7 +78,7 @@ export class ExperimentRun implements TrialConductor {
     const stepRunner = new ScheduleStepRunner(stage, trial, {
       waitUntilSafe,
       actions,
-      failoverDriver: failoverDriver,
+      failoverDriver,
       disks,
       force: parts.force,
       isViewOld: () => Date.now() > (this.#cachedView?.expiresAt ?? 0),

@@ -12,13 +12,15 @@ export function validateNodeName(
   { nodes, recipe }: Pick<ParseContext, 'nodes' | 'recipe'>,
 ): ProblemText | null {
   if (recipe === null || nodes.includes(node)) return null;
-  // `quorate` takes the place of a node in blocks with Quorate's own commands, so it is a possible correction too.
+  // A block can name `quorate` instead of a node, to run Quorate's own commands. So that name is a possible correction
+  // too.
   const suggestion = node === 'quorate' ? null : didYouMean(node, [...nodes, 'quorate']);
   const nodesHint = `This lab has ${nodes.join(', ')}.`;
-  // Suggest nothing for a name with a number: `node-4` is similar to `node-1`, but is no typo of it.
+  // Suggest nothing for a name with a number: `node-4` is similar to `node-1`, but is not a typo of it.
+  const hasNumber = /\d/.test(node);
   return [
     `There is no node "${node}".`,
-    suggestion === null || /\d/.test(node) ? nodesHint : `Did you mean "${suggestion}"? ${nodesHint}`,
+    suggestion === null || hasNumber ? nodesHint : `Did you mean "${suggestion}"? ${nodesHint}`,
   ];
 }
 
@@ -29,8 +31,8 @@ export function validateNodeName(
 export function reportUnknownNode(node: string, context: ParseContext, report: ReportProblem): void {
   const problem = validateNodeName(node, context);
   if (problem === null) return;
-  const findHint = 'Give its node a name with `find:` in the front matter, and write that name here, e.g. `$leader`.';
-  if (isRoleName(node, context)) report(`A block needs the name of a node, and "${node}" is a role.`, findHint);
+  const roleHint = 'Give its node a name with `find:` in the front matter, and write that name here, e.g. `$leader`.';
+  if (isRoleName(node, context)) report(`A block needs the name of a node, and "${node}" is a role.`, roleHint);
   else report(...problem);
 }
 
@@ -53,8 +55,8 @@ export function reportUnknownNodeOrRole(word: string, context: ParseContext, rep
 }
 
 /**
- * Whether a name is that of an auxiliary node of the recipe, i.e. a non-member such as a load balancer, which is named
- * after its function.
+ * Whether the recipe has an auxiliary node of this name. Such a node is named after its function, and has an entry in
+ * `auxiliaryConsole`.
  */
 export const isAuxiliaryName = (node: string, { recipe }: Pick<ParseContext, 'recipe'>): boolean =>
   Object.hasOwn(recipe?.auxiliaryConsole ?? {}, node);

@@ -9,11 +9,10 @@ import { parseCheckCondition, type CheckCondition } from '../checks/conditions.t
 import type { LabShell } from './lab-shell.ts';
 
 /**
- * The intervals between two runs of a check's command. The minimum is `openMs` while the check is unmet, and `doneMs`
- * once the check is met. After a slow command, the interval is `durationFactor` times the command's duration, to limit
- * its load to 1 % of a core. No interval exceeds `maxMs`.
+ * The interval between two runs of a check's command. It grows with the command's duration, to keep the load near 1 %
+ * of a core.
  */
-const intervals = { openMs: 2000, doneMs: 6000, durationFactor: 100, maxMs: 10_000 };
+const pollInterval = { minWhileUnmetMs: 2000, minOnceMetMs: 6000, multipleOfDuration: 100, maxMs: 10_000 };
 /** The timeout for the command of a check. */
 const commandTimeoutMs = 5000;
 
@@ -29,14 +28,15 @@ interface ParsedCheck {
  * condition:
  * - A `view` condition is evaluated on each new view of the lab.
  * - A `command` condition runs a command on a node at intervals, if the user has confirmed that command.
- * The state of a check for display is a `CheckView`, which is unrelated to the lab's view.
+ *
+ * A `CheckView` is the state of a check for display.
  */
 export class LiveChecks {
   readonly #checks: readonly ParsedCheck[];
   readonly #checkViewById = new Map<string, CheckView>();
-  readonly #closing = new AbortController();
+  readonly #closeController = new AbortController();
   readonly #timers = new Map<string, NodeJS.Timeout>();
-  readonly #unwatch: () => void;
+  readonly #unsubscribeFromLab: () => void;
 
   constructor(
     private readonly deps: {
@@ -50,7 +50,8 @@ export class LiveChecks {
   ) {
     this.#checks = deps.checks.flatMap((check) => {
       const condition = parseCheckCondition(check.condition);
-      // The walkthrough's parser has already rejected invalid conditions.
+      // A string is an error message. It does not occur, because the walkthrough's parser has rejected invalid
+      // conditions.
       return typeof condition === 'string' ? [] : [{ check, condition }];
     });
     const isAllowed = ({ check, condition }: ParsedCheck) => condition.kind === 'view' || deps.mayRun(check.condition);
@@ -59,11 +60,11 @@ export class LiveChecks {
       this.#checkViewById.set(parsedCheck.check.id, { state: 'unknown', message, since: Date.now() });
     }
     const lab = deps.shell.lab;
-    this.#unwatch = followLab(
+    this.#unsubscribeFromLab = followLab(
       deps.client,
       lab,
-      (view) => this.#onLabView(view),
-      () => this.#setAll({ state: 'unknown', message: `There is no lab ${lab}.` }),
+      (labView) => this.#onLabView(labView),
+      () => this.#publishResultForAll({ state: 'unknown', message: `There is no lab ${lab}.` }),
     );
     for (const parsedCheck of this.#checks)
       if (parsedCheck.condition.kind === 'command' && isAllowed(parsedCheck)) this.#pollCommand(parsedCheck);
@@ -74,14 +75,14 @@ export class LiveChecks {
   }
 
   close(): void {
-    this.#closing.abort();
-    this.#unwatch();
+    this.#closeController.abort();
+    this.#unsubscribeFromLab();
     for (const timer of this.#timers.values()) clearTimeout(timer);
   }
 
-  #onLabView(view: LabView): void {
+  #onLabView(labView: LabView): void {
     const results = this.#checks.flatMap(({ check, condition }): [string, CheckResult][] =>
-      condition.kind === 'view' ? [[check.id, evaluateViewCondition(condition, view)]] : [],
+      condition.kind === 'view' ? [[check.id, evaluateViewCondition(condition, labView)]] : [],
     );
     this.#publishResults(results);
   }
@@ -91,7 +92,7 @@ export class LiveChecks {
     if (parsedCheck.condition.kind !== 'command') return;
     const { node, command } = parsedCheck.condition;
     const { shell } = this.deps;
-    const signal = this.#closing.signal;
+    const signal = this.#closeController.signal;
     const startedAt = performance.now();
     void shell
       .exec(node, shell.fill({ text: command }), { timeout: commandTimeoutMs, signal })
@@ -106,8 +107,8 @@ export class LiveChecks {
         this.#publishResults([[parsedCheck.check.id, result]]);
         const durationMs = performance.now() - startedAt;
         const intervalMs = Math.max(
-          result.state === 'done' ? intervals.doneMs : intervals.openMs,
-          Math.min(intervals.maxMs, durationMs * intervals.durationFactor),
+          result.state === 'done' ? pollInterval.minOnceMetMs : pollInterval.minWhileUnmetMs,
+          Math.min(pollInterval.maxMs, durationMs * pollInterval.multipleOfDuration),
         );
         this.#timers.set(
           parsedCheck.check.id,
@@ -116,20 +117,20 @@ export class LiveChecks {
       });
   }
 
-  #setAll(result: CheckResult): void {
+  #publishResultForAll(result: CheckResult): void {
     this.#publishResults(this.#checks.map(({ check }) => [check.id, result]));
   }
 
-  /** Stores results by check ID, and calls `onChange` if any differs. `since` is when a check entered its state. */
+  /** Stores results by check ID, and calls `onChange` if any has changed. */
   #publishResults(results: readonly (readonly [string, CheckResult])[]): void {
     let hasChanged = false;
     for (const [id, { state, message }] of results) {
       const previous = this.#checkViewById.get(id);
       if (previous?.state === state && previous.message === message) continue;
-      const since = previous?.state === state ? previous.since : Date.now();
-      this.#checkViewById.set(id, { state, message, since });
+      const stateEnteredAt = previous?.state === state ? previous.since : Date.now();
+      this.#checkViewById.set(id, { state, message, since: stateEnteredAt });
       hasChanged = true;
     }
-    if (hasChanged && !this.#closing.signal.aborted) this.deps.onChange(this.views);
+    if (hasChanged && !this.#closeController.signal.aborted) this.deps.onChange(this.views);
   }
 }

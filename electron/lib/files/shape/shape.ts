@@ -7,7 +7,7 @@ import type { YamlPath, YamlTree } from './tree.ts';
 /** A part of a JSON Schema. */
 export type JsonSchemaFragment = Readonly<Record<string, unknown>>;
 
-/** Where a value is in the file, and the collector (`findings`) for its validation errors. */
+/** Where a value is in the file, and the collector for its validation errors. */
 export interface ValueLocation {
   readonly path: YamlPath;
   /** The position of the value's key. */
@@ -54,21 +54,21 @@ export const formatValuePath = (path: YamlPath): string =>
  * Returns the advice for an unknown word: the most similar known one, or else all of them.
  * @param listLabel introduces the list, e.g. `Its keys`
  */
-export function suggestKnownWord(word: string, known: readonly string[], listLabel: string): string {
-  const suggestion = didYouMean(word, known);
-  return suggestion === null ? `${listLabel}: ${known.join(', ')}.` : `Did you mean "${suggestion}"?`;
+export function suggestKnownWord(word: string, knownWords: readonly string[], listLabel: string): string {
+  const suggestion = didYouMean(word, knownWords);
+  return suggestion === null ? `${listLabel}: ${knownWords.join(', ')}.` : `Did you mean "${suggestion}"?`;
 }
 
-/** Reports that a value cannot be read. @param why follows the value's name in the message, e.g. `is empty` */
-export function refuseValue({ path, findings }: ValueLocation, at: TextPosition, why: string, fix?: string): void {
-  findings.reportUnreadable(path, at, [`${formatValuePath(path)} ${why}.`, fix]);
+/** Reports that a value cannot be read. @param reason follows the value's name in the message, e.g. `is empty` */
+export function refuseValue({ path, findings }: ValueLocation, at: TextPosition, reason: string, fix?: string): void {
+  findings.reportUnreadable(path, at, [`${formatValuePath(path)} ${reason}.`, fix]);
 }
 
 /** Reports that a value has the wrong type, e.g. a list instead of a text. */
-export function refuseForm(tree: YamlTree, location: ValueLocation, what: string, fix: string): void {
+export function refuseForm(tree: YamlTree, location: ValueLocation, expectedDescription: string, fix: string): void {
   if (isEmptyValue(tree)) return refuseValue(location, location.at, 'has no value', fix);
-  const written = tree.kind === 'leaf' ? `"${sanitiseInput(tree.text)}"` : `a ${tree.kind}`;
-  refuseValue(location, tree.at, `must be ${what}, not ${written}`, fix);
+  const actualDescription = tree.kind === 'leaf' ? `"${sanitiseInput(tree.text)}"` : `a ${tree.kind}`;
+  refuseValue(location, tree.at, `must be ${expectedDescription}, not ${actualDescription}`, fix);
 }
 
 /** Whether a key was written without a value. */
@@ -81,64 +81,70 @@ export const getChildLocation = (location: ValueLocation, key: string | number, 
   at,
 });
 
-/** The limits for the number of entries of a list or map. `least: 1` forbids an empty one. */
+/** The limits for the number of entries of a list or map. `min: 1` forbids an empty one. */
 interface CountLimits {
   readonly min?: 1;
   readonly max?: number;
 }
 
-function refuseCount(count: number, { min, max = Infinity }: CountLimits, location: ValueLocation): void {
+function checkEntryCount(count: number, { min, max = Infinity }: CountLimits, location: ValueLocation): void {
   if (count === 0 && min === 1) refuseValue(location, location.at, 'is empty', 'Add at least one entry.');
   if (count > max) refuseValue(location, location.at, `has ${count} entries`, `Keep at most ${max}.`);
 }
 
 /** The shape of a list whose items all have one shape. */
-export function listShape<T>(item: YamlShape<T>, what: string, count: CountLimits = {}): YamlShape<readonly T[]> {
+export function listShape<T>(
+  itemShape: YamlShape<T>,
+  description: string,
+  countLimits: CountLimits = {},
+): YamlShape<readonly T[]> {
   return {
-    description: what,
+    description,
     placeholder: [],
-    ...(item.section && { section: item.section }),
-    schema: { type: 'array', items: item.schema, minItems: count.min, maxItems: count.max },
+    ...(itemShape.section && { section: itemShape.section }),
+    schema: { type: 'array', items: itemShape.schema, minItems: countLimits.min, maxItems: countLimits.max },
     read(tree, location) {
       if (tree.kind !== 'list') {
-        refuseForm(tree, location, what, 'Begin each entry with `- `, on a line of its own.');
+        refuseForm(tree, location, description, 'Begin each entry with `- `, on a line of its own.');
         return [];
       }
-      refuseCount(tree.items.length, count, location);
-      return tree.items.map((itemTree, index) => item.read(itemTree, getChildLocation(location, index, itemTree.at)));
+      checkEntryCount(tree.items.length, countLimits, location);
+      return tree.items.map((itemTree, index) =>
+        itemShape.read(itemTree, getChildLocation(location, index, itemTree.at)),
+      );
     },
   };
 }
 
 /** The shape of a map whose keys the author chooses. It is read as pairs, in the order of the file. */
 export function mapShape<N extends string, T>(
-  name: YamlShape<N>,
-  item: YamlShape<T>,
-  what: string,
-  count: CountLimits = {},
+  keyShape: YamlShape<N>,
+  itemShape: YamlShape<T>,
+  description: string,
+  countLimits: CountLimits = {},
 ): YamlShape<readonly (readonly [N, T])[]> {
   return {
-    description: what,
+    description,
     placeholder: [],
-    ...(item.section && { section: item.section }),
+    ...(itemShape.section && { section: itemShape.section }),
     schema: {
       type: 'object',
-      propertyNames: name.schema,
-      additionalProperties: item.schema,
-      minProperties: count.min,
-      maxProperties: count.max,
+      propertyNames: keyShape.schema,
+      additionalProperties: itemShape.schema,
+      minProperties: countLimits.min,
+      maxProperties: countLimits.max,
     },
     read(tree, location) {
       if (tree.kind !== 'map') {
-        refuseForm(tree, location, what, 'Write each entry as `NAME: …`, without a `-` before it.');
+        refuseForm(tree, location, description, 'Write each entry as `NAME: …`, without a `-` before it.');
         return [];
       }
-      refuseCount(tree.entries.size, count, location);
+      checkEntryCount(tree.entries.size, countLimits, location);
       return [...tree.entries].map(([key, { at, value }]) => {
         const entryLocation = getChildLocation(location, key, at);
         // Validate the key by reading it as if it were a scalar value.
-        name.read({ kind: 'leaf', at, size: key.length, value: key, text: key, scalar: null }, entryLocation);
-        return [key as N, item.read(value, entryLocation)] as const;
+        keyShape.read({ kind: 'leaf', at, size: key.length, value: key, text: key, scalar: null }, entryLocation);
+        return [key as N, itemShape.read(value, entryLocation)] as const;
       });
     },
   };
@@ -153,21 +159,21 @@ export function transformShape<T, U>(shape: YamlShape<T>, convert: (value: T) =>
   };
 }
 
-/** The shape of a value that is either a scalar (`short`), or a longer form with a list or map. */
-export function shortOrLong<S, L>(short: YamlShape<S>, long: YamlShape<L>): YamlShape<S | L> {
+/** The shape of a value that has two forms: a scalar, or a list or map. */
+export function shortOrLong<S, L>(scalarShape: YamlShape<S>, collectionShape: YamlShape<L>): YamlShape<S | L> {
   return {
-    ...long,
-    description: `${short.description}, or ${long.description}`,
-    schema: { anyOf: [short.schema, long.schema] },
-    read: (tree, location) => (tree.kind === 'leaf' ? short : long).read(tree, location),
+    ...collectionShape,
+    description: `${scalarShape.description}, or ${collectionShape.description}`,
+    schema: { anyOf: [scalarShape.schema, collectionShape.schema] },
+    read: (tree, location) => (tree.kind === 'leaf' ? scalarShape : collectionShape).read(tree, location),
   };
 }
 
 /** Like {@link transformShape}, for rules about several keys: the conversion can report validation errors. */
 export function refineShape<T, U>(
   shape: YamlShape<T>,
-  blank: U,
+  placeholder: U,
   convert: (value: T, location: ValueLocation) => U,
 ): YamlShape<U> {
-  return { ...shape, placeholder: blank, read: (tree, location) => convert(shape.read(tree, location), location) };
+  return { ...shape, placeholder, read: (tree, location) => convert(shape.read(tree, location), location) };
 }

@@ -20,9 +20,9 @@ import { resolveNodeSetting } from '../../../core/recipes/resolve-node-setting.t
 /** The small instance image (busybox, 1 MB) that ships inside the node image, and its alias in LXD. */
 const tinyImage = { file: '/usr/local/share/quorate/tiny.tar.gz', alias: 'tiny' } as const;
 
-const requiredText = { type: 'text', max: 200, required: true } as const;
+const requiredTextFields = { type: 'text', max: 200, required: true } as const;
 const nameParameter: Parameter = {
-  ...requiredText,
+  ...requiredTextFields,
   key: 'name',
   title: 'Name',
   help: 'Name of the instance.',
@@ -39,7 +39,7 @@ const targetParameter: Parameter = {
 const group = 'Instances';
 
 /** Whether the cluster is known to have no instances. False while they have not been observed. */
-const hasNoInstance = ({ view }: ActionRequest): boolean =>
+const isKnownToHaveNoInstances = ({ view }: ActionRequest): boolean =>
   view?.entities?.answers === true && view.entities.entities.every(({ kind }) => kind !== 'instance');
 
 /**
@@ -60,11 +60,11 @@ export function instanceActions(dialect: LxdDialect): readonly RecipeAction[] {
         on: 'lab',
         parameters: [nameParameter, targetParameter],
       },
-      check: (lab) => {
-        assertCanRunInstances(lab);
-        checkNameSetting(lab);
+      check: (actionRequest) => {
+        assertCanRunInstances(actionRequest);
+        checkNameSetting(actionRequest);
       },
-      plan: (lab) => planInstanceCreation(dialect, lab, 'launch'),
+      plan: (actionRequest) => planInstanceCreation(dialect, actionRequest, 'launch'),
     },
     {
       info: {
@@ -76,7 +76,7 @@ export function instanceActions(dialect: LxdDialect): readonly RecipeAction[] {
         parameters: [nameParameter, targetParameter],
       },
       check: checkNameSetting,
-      plan: (lab) => planInstanceCreation(dialect, lab, 'init'),
+      plan: (actionRequest) => planInstanceCreation(dialect, actionRequest, 'init'),
     },
     nodeAction({
       info: {
@@ -86,7 +86,7 @@ export function instanceActions(dialect: LxdDialect): readonly RecipeAction[] {
         group,
         parameters: [],
       },
-      plan: (lab) => [listStep(lab.node)],
+      plan: (actionRequest) => [listStep(actionRequest.node)],
     }),
     nodeAction({
       info: {
@@ -97,7 +97,7 @@ export function instanceActions(dialect: LxdDialect): readonly RecipeAction[] {
         parameters: [
           nameParameter,
           {
-            ...requiredText,
+            ...requiredTextFields,
             key: 'command',
             title: 'Command',
             help: 'The command and its arguments. There is no shell, so `|` or `>` do not work.',
@@ -105,11 +105,15 @@ export function instanceActions(dialect: LxdDialect): readonly RecipeAction[] {
           },
         ],
       },
-      hasNothingToDo: hasNoInstance,
-      plan: (lab) => {
-        const command = String(lab.settings.command ?? '').trim();
-        const args = [readNameSetting(lab, 'name'), '--', ...command.split(/\s+/)];
-        return [commandsStep('exec', `Run the command from ${lab.node}`, [[clientCommand(lab.node, 'exec', ...args)]])];
+      hasNothingToDo: isKnownToHaveNoInstances,
+      plan: (actionRequest) => {
+        const command = String(actionRequest.settings.command ?? '').trim();
+        const args = [readNameSetting(actionRequest, 'name'), '--', ...command.split(/\s+/)];
+        return [
+          commandsStep('exec', `Run the command from ${actionRequest.node}`, [
+            [clientCommand(actionRequest.node, 'exec', ...args)],
+          ]),
+        ];
       },
     }),
     nodeAction({
@@ -121,7 +125,7 @@ export function instanceActions(dialect: LxdDialect): readonly RecipeAction[] {
         parameters: [
           nameParameter,
           {
-            ...requiredText,
+            ...requiredTextFields,
             key: 'path',
             title: 'Path',
             help: 'Absolute path in the instance.',
@@ -129,15 +133,15 @@ export function instanceActions(dialect: LxdDialect): readonly RecipeAction[] {
           },
         ],
       },
-      hasNothingToDo: hasNoInstance,
-      plan: (lab) => {
-        const path = String(lab.settings.path ?? '')
+      hasNothingToDo: isKnownToHaveNoInstances,
+      plan: (actionRequest) => {
+        const path = String(actionRequest.settings.path ?? '')
           .trim()
           .replace(/^\/*/, '/');
-        const sourcePath = `${readNameSetting(lab, 'name')}${path}`;
+        const sourcePath = `${readNameSetting(actionRequest, 'name')}${path}`;
         return [
-          commandsStep('pull', `Pull ${path} to ${lab.node}`, [
-            [clientCommand(lab.node, 'file', 'pull', sourcePath, '-')],
+          commandsStep('pull', `Pull ${path} to ${actionRequest.node}`, [
+            [clientCommand(actionRequest.node, 'file', 'pull', sourcePath, '-')],
           ]),
         ];
       },
@@ -160,13 +164,13 @@ export function instanceActions(dialect: LxdDialect): readonly RecipeAction[] {
           },
         ],
       },
-      hasNothingToDo: hasNoInstance,
-      plan: (lab) => {
-        const commandNode = chooseCommandNode(lab);
-        const forceArgs = lab.settings.force === true ? ['--force'] : [];
+      hasNothingToDo: isKnownToHaveNoInstances,
+      plan: (actionRequest) => {
+        const commandNode = chooseCommandNode(actionRequest);
+        const forceArgs = actionRequest.settings.force === true ? ['--force'] : [];
         return [
-          commandsStep('stop', `Stop ${readNameSetting(lab, 'name')}`, [
-            [clientCommand(commandNode, 'stop', readNameSetting(lab, 'name'), ...forceArgs)],
+          commandsStep('stop', `Stop ${readNameSetting(actionRequest, 'name')}`, [
+            [clientCommand(commandNode, 'stop', readNameSetting(actionRequest, 'name'), ...forceArgs)],
           ]),
           listStep(commandNode),
         ];
@@ -182,12 +186,12 @@ export function instanceActions(dialect: LxdDialect): readonly RecipeAction[] {
         parameters: [nameParameter],
         loses: 'The instance with its files.',
       },
-      hasNothingToDo: hasNoInstance,
-      plan: (lab) => {
-        const commandNode = chooseCommandNode(lab);
+      hasNothingToDo: isKnownToHaveNoInstances,
+      plan: (actionRequest) => {
+        const commandNode = chooseCommandNode(actionRequest);
         return [
-          commandsStep('delete', `Delete ${readNameSetting(lab, 'name')}`, [
-            [clientCommand(commandNode, 'delete', readNameSetting(lab, 'name'))],
+          commandsStep('delete', `Delete ${readNameSetting(actionRequest, 'name')}`, [
+            [clientCommand(commandNode, 'delete', readNameSetting(actionRequest, 'name'))],
           ]),
           listStep(commandNode),
         ];
@@ -200,37 +204,42 @@ export function instanceActions(dialect: LxdDialect): readonly RecipeAction[] {
  * Returns the member that the setting `target` names, by its name, its node or its role (e.g. `leader`). A member's
  * name takes precedence over a role, because members of a cluster that was formed by hand can have any name.
  */
-function resolveTargetMember(lab: ActionRequest): string {
-  const targetName = readNameSetting(lab, 'target');
-  const isRole =
-    findRole(targetName, lab.view?.databases) !== undefined &&
-    !lab.view?.members.some(({ name }) => name === targetName);
-  return getMemberName(lab.view, isRole ? resolveNodeSetting(lab, 'target') : targetName);
+function resolveTargetMember(actionRequest: ActionRequest): string {
+  const targetName = readNameSetting(actionRequest, 'target');
+  const isMemberName = actionRequest.view?.members.some(({ name }) => name === targetName) === true;
+  const isRole = findRole(targetName, actionRequest.view?.databases) !== undefined && !isMemberName;
+  return getMemberName(actionRequest.view, isRole ? resolveNodeSetting(actionRequest, 'target') : targetName);
 }
 
 /** Plans the creation of an instance: `launch` also starts it, `init` does not. */
-function planInstanceCreation(dialect: LxdDialect, lab: ActionRequest, verb: 'launch' | 'init'): readonly Step[] {
-  const commandNode = chooseCommandNode(lab);
-  const instance = readNameSetting(lab, 'name');
-  const targetArgs = String(lab.settings.target ?? '').trim() === '' ? [] : ['--target', resolveTargetMember(lab)];
-  const undo =
-    checkNameIsFree(lab, 'instance', instance) === true
-      ? withUndoCommands([lxdClientCommand(dialect, commandNode, 'delete', '--force', instance)])
-      : {};
+function planInstanceCreation(
+  dialect: LxdDialect,
+  actionRequest: ActionRequest,
+  subcommand: 'launch' | 'init',
+): readonly Step[] {
+  const commandNode = chooseCommandNode(actionRequest);
+  const instance = readNameSetting(actionRequest, 'name');
+  const hasTarget = String(actionRequest.settings.target ?? '').trim() !== '';
+  const targetArgs = hasTarget ? ['--target', resolveTargetMember(actionRequest)] : [];
+  // Unless the name is known to be free, an undo could delete an instance that existed before.
+  const isNameKnownToBeFree = checkNameIsFree(actionRequest, 'instance', instance) === true;
+  const undoOptions = isNameKnownToBeFree
+    ? withUndoCommands([lxdClientCommand(dialect, commandNode, 'delete', '--force', instance)])
+    : {};
   return [
-    commandsStep('image', 'Import the image', [[importTiny(dialect, commandNode)]]),
+    commandsStep('image', 'Import the image', [[buildImageImportCommand(dialect, commandNode)]]),
     commandsStep(
-      verb,
-      `${verb === 'launch' ? 'Launch' : 'Create'} ${instance}`,
-      [[lxdClientCommand(dialect, commandNode, verb, '-q', tinyImage.alias, instance, ...targetArgs)]],
-      undo,
+      subcommand,
+      `${subcommand === 'launch' ? 'Launch' : 'Create'} ${instance}`,
+      [[lxdClientCommand(dialect, commandNode, subcommand, '-q', tinyImage.alias, instance, ...targetArgs)]],
+      undoOptions,
     ),
     commandsStep('list', 'List the instances of all members', [[lxdClientCommand(dialect, commandNode, 'list')]]),
   ];
 }
 
 /** Builds the command that imports the busybox image unless it exists, because a second import would fail. */
-function importTiny({ client: program }: LxdDialect, commandNode: string): NodeCommand {
+function buildImageImportCommand({ client: program }: LxdDialect, commandNode: string): NodeCommand {
   const { file, alias } = tinyImage;
   const script = `${program} image show ${alias} >/dev/null 2>&1 || ${program} image import -q ${file} --alias ${alias}`;
   return on(commandNode, 'sh', '-c', script);

@@ -1,7 +1,7 @@
 import { getCellText, type SqlResultRow } from './sql-results.ts';
 
 /**
- * The cluster-wide settings for database roles and images, with the defaults of LXD 5.0 and Incus 6
+ * The cluster-wide configuration for database roles and images, with the defaults of LXD 5.0 and Incus 6
  * (lxd/cluster/config).
  */
 export const clusterDefaults = {
@@ -12,12 +12,12 @@ export const clusterDefaults = {
   'cluster.images_minimal_replica': '3',
 } as const;
 
-/** The current values of the settings in `clusterDefaults`. */
+/** The current values of the keys in `clusterDefaults`. */
 export type ClusterConfig = Readonly<Record<keyof typeof clusterDefaults, string>>;
 
 /**
- * Returns the effective cluster settings.
- * @param rows the rows of the table `config`, which only has the settings that were set explicitly
+ * Returns the effective cluster configuration.
+ * @param rows the rows of the table `config`, which only has the keys that were set explicitly
  */
 export function readClusterConfig(rows: readonly SqlResultRow[]): ClusterConfig {
   const entries = rows.map((row) => [getCellText(row, 'key'), getCellText(row, 'value')] as const);

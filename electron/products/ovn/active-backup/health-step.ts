@@ -7,12 +7,12 @@ import { getActiveBackupRoleNames } from './server-state.ts';
 import { ovsdbServerCommand, activeBackupDatabases, type ActiveBackupNode } from './commands.ts';
 
 /**
- * A wait condition: one of `nodes` is active for the database `id`, and all others have its rows. Returns null if that
- * holds, otherwise what is missing.
+ * A wait condition: one server of the database is active, and the others among `nodes` have its rows. Returns null if
+ * that holds, otherwise what is missing.
  */
-export function describeMissingSyncRoles(view: LabView, id: string, nodes: readonly string[]): string | null {
-  const database = view.databases.find((one) => one.id === id);
-  if (database === undefined) return `${id} is not observed yet`;
+export function describeMissingSyncRoles(view: LabView, databaseId: string, nodes: readonly string[]): string | null {
+  const database = view.databases.find((one) => one.id === databaseId);
+  if (database === undefined) return `${databaseId} is not observed yet`;
   return checkActiveWithFollowers(database, nodes, getActiveBackupRoleNames(database), (node) =>
     describeUnsyncedBackup(database, node),
   );
@@ -20,9 +20,12 @@ export function describeMissingSyncRoles(view: LabView, id: string, nodes: reado
 
 /** Describes why a backup does not have all rows of its source yet, or returns null if it has them. */
 export function describeUnsyncedBackup(database: DatabaseView, node: string): string | null {
-  // `behind` is null until the observer has compared the backup's rows with those of its source.
-  const isCompared = findReplica(database, node)?.sync?.behind !== null;
-  return checkFollowing(database, node) ?? (isCompared ? null : 'its rows have not been compared with the source yet');
+  // The number of missing rows is null until the observer has compared the backup with its source.
+  const missingRowCount = findReplica(database, node)?.sync?.behind;
+  const awaitsComparison = missingRowCount === null;
+  return (
+    checkFollowing(database, node) ?? (awaitsComparison ? 'its rows have not been compared with the source yet' : null)
+  );
 }
 
 /**
@@ -30,9 +33,9 @@ export function describeUnsyncedBackup(database: DatabaseView, node: string): st
  */
 function describeMissingNorthd(view: LabView): string | null {
   const northbound = view.databases.find(({ id }) => id === 'nb');
-  const active = northbound === undefined ? null : getQuorum(northbound).leader;
-  const isNorthdRunning = view.nodes.some(({ name, services }) => name === active && services.includes('northd'));
-  return isNorthdRunning ? null : `no ovn-northd on ${active ?? 'any node'}`;
+  const activeNode = northbound === undefined ? null : getQuorum(northbound).leader;
+  const isNorthdRunning = view.nodes.some(({ name, services }) => name === activeNode && services.includes('northd'));
+  return isNorthdRunning ? null : `no ovn-northd on ${activeNode ?? 'any node'}`;
 }
 
 /** Waits until one server of each database is active, all others have its rows, and northd runs on the active node. */

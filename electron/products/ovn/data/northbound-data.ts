@@ -37,20 +37,21 @@ const timeoutSeconds = 300;
 /**
  * Builds a shell script that copies its standard input to a temporary file, and runs `argv` with that file as input,
  * because `ovsdb-client restore` cannot read a pipe.
- * - The file is opened for writing (3) and reading (4) and then unlinked, so it disappears however the command exits.
- * - Its size must be `bytes`. The input also ends if Quorate is killed, and a truncated backup would empty the
- *   database.
+ * - The file is opened for writing (descriptor 3) and reading (4) and then unlinked, so it disappears however the
+ *   command exits.
+ * - Its size must be `expectedBytes`. If Quorate is killed, the input ends early, and a truncated backup would empty
+ *   the database.
  * - The command comes first in the script, since screens truncate long lines.
  */
-export const buildSpooledInputScript = (argv: readonly string[], bytes: number) =>
-  `load() { exec ${formatShellLine(argv)}; }; f=$(mktemp) && exec 3>"$f" 4<"$f" && rm "$f" && cat >&3 && test "$(stat -Lc %s /dev/fd/4)" = ${bytes} && load <&4`;
+export const buildSpooledInputScript = (argv: readonly string[], expectedBytes: number) =>
+  `load() { exec ${formatShellLine(argv)}; }; f=$(mktemp) && exec 3>"$f" 4<"$f" && rm "$f" && cat >&3 && test "$(stat -Lc %s /dev/fd/4)" = ${expectedBytes} && load <&4`;
 
 const northdTimeoutExplanation = {
   message: 'ovn-northd has not confirmed that the Southbound has the new network.',
   fix: "Look at the lab's headline. If a Raft database keeps electing, its servers are too busy for their election timer: use a lab with `--set electionTimer=16000`.",
 };
 
-const procedure = (id: string, title: string, run: StepOf<'procedure'>['run']): Step => ({
+const procedureStep = (id: string, title: string, run: StepOf<'procedure'>['run']): Step => ({
   kind: 'procedure',
   id,
   title,
@@ -59,8 +60,8 @@ const procedure = (id: string, title: string, run: StepOf<'procedure'>['run']): 
 });
 
 /**
- * Returns the UUID of NB_Global in a backup. It changes with every restore, because a restore gives every row a new
- * UUID.
+ * Returns the UUID of NB_Global in a backup. It shows whether a restore has happened, because a restore gives every row
+ * a new UUID.
  */
 const getGlobalUuid = (backup: string) => [...parseLabBackup(backup).rows('NB_Global').keys()].join();
 
@@ -101,13 +102,13 @@ export function northboundData({
     );
 
   /**
-   * Plans a load on the node `context.writer`, whose server accepts writes. The present Northbound is backed up first.
-   * A rollback restores that backup if the Northbound has been replaced.
+   * Plans a load on the node whose server accepts writes. The present Northbound is backed up first. A rollback
+   * restores that backup if the Northbound has been replaced.
    */
-  function planLoad(context: LoadContext, loaded: OvsdbContents): DataLoad {
+  function planLoad(context: LoadContext, newContents: OvsdbContents): DataLoad {
     const node = context.writer;
     let previousBackup: string | null = null;
-    const replaceStep = procedure(
+    const replaceStep = procedureStep(
       'restore',
       "Replace the Northbound, and keep the lab's settings",
       async (operator) => {
@@ -115,23 +116,23 @@ export function northboundData({
         // Store the backup, and record that the replacement begins, in case this run is interrupted.
         await context.earlierData.write([Buffer.from(previousBackup)]);
         await context.noteSwitch(true);
-        await operator.run(buildRestoreCommand(node, 'northbound-for-lab.db', loaded.toFile()));
-        return formatDataCounts(countNorthboundObjects(loaded));
+        await operator.run(buildRestoreCommand(node, 'northbound-for-lab.db', newContents.toFile()));
+        return formatDataCounts(countNorthboundObjects(newContents));
       },
     );
-    const rollbackStep = (writer: string) =>
-      procedure(rollbackStepId, 'Restore the earlier Northbound', async (operator) => {
+    const rollbackStep = (writableNode: string) =>
+      procedureStep(rollbackStepId, 'Restore the earlier Northbound', async (operator) => {
         if (previousBackup === null) return 'it was not replaced';
-        const isUnchanged = getGlobalUuid(previousBackup) === getGlobalUuid(await readBackup(writer, operator));
+        const isUnchanged = getGlobalUuid(previousBackup) === getGlobalUuid(await readBackup(writableNode, operator));
         if (isUnchanged) return 'it was not replaced';
-        await operator.run(buildRestoreCommand(writer, 'earlier-northbound.db', previousBackup));
+        await operator.run(buildRestoreCommand(writableNode, 'earlier-northbound.db', previousBackup));
         return formatDataCounts(countNorthboundObjects(parseLabBackup(previousBackup)));
       });
     return {
       prepare: [],
       replace: [replaceStep],
       confirm: [syncStep(node)],
-      rollBack: (writer) => [rollbackStep(writer)],
+      rollBack: (writableNode) => [rollbackStep(writableNode)],
     };
   }
 
@@ -167,8 +168,8 @@ export function northboundData({
 }
 
 /**
- * Adapts a user's file to a lab: converts it to the lab's schema, and replaces the real site's settings with the lab's.
- * Returns the contents to load, a description of the file's format, and what was left out.
+ * Adapts a user's file to a lab: converts it to the lab's schema, and replaces the settings of the site that the file
+ * came from with the lab's. Returns the contents to load, a description of the file's format, and what was left out.
  * @throws LabError 'input/invalid'
  */
 export function adaptFileToLab(
@@ -178,10 +179,10 @@ export function adaptFileToLab(
   const labVersion = labContents.schema.version;
   const contents = parseUserNorthbound(file);
   const { version } = contents.schema;
-  const kind = isClusteredFile(file.content) ? 'clustered' : 'standalone';
-  const format = `${kind} database, schema ${version}${version === labVersion ? '' : `, converted to ${labVersion}`}`;
-  const dropped = [...contents.convert(labContents.schema), ...dropUnsupportedRows(contents)].map(sanitiseInput);
+  const storageKind = isClusteredFile(file.content) ? 'clustered' : 'standalone';
+  const format = `${storageKind} database, schema ${version}${version === labVersion ? '' : `, converted to ${labVersion}`}`;
+  const droppedNames = [...contents.convert(labContents.schema), ...dropUnsupportedRows(contents)].map(sanitiseInput);
   const omittedBySchema =
-    dropped.length === 0 ? [] : [{ what: formatList(dropped), why: `Not in the schema ${labVersion}.` }];
+    droppedNames.length === 0 ? [] : [{ what: formatList(droppedNames), why: `Not in the schema ${labVersion}.` }];
   return { contents, format, leftOut: [...replaceSiteSettings(contents, labContents), ...omittedBySchema] };
 }

@@ -23,6 +23,7 @@ export interface PacketHeaders {
   readonly source: string;
   readonly sourcePort: number;
   readonly destination: string;
+  /** The TCP or UDP port of the destination. Null for ICMP. */
   readonly port: number | null;
   /** Set for a reply: an echo reply, a SYN-ACK, or UDP in the return direction. */
   readonly isAnswer?: true;
@@ -31,11 +32,11 @@ export interface PacketHeaders {
 /** The packet that a workload would send, with its sending port and next hop. */
 export interface TraceProbe extends PacketHeaders {
   readonly from: SendingPort;
-  /** The port that has the destination address, or null if none has. */
+  /** The logical port that has the destination address, or null if none has, or if that is ambiguous. */
   readonly to: OwnedPort | null;
   /**
-   * The MAC address of the next hop, or why a workload would not find one. `isGuessed` means that no port has the
-   * destination, but a host that OVN does not know may have it.
+   * The MAC address of the next hop, or the reason why a workload would not find one. `isGuessed` means that no logical
+   * port has the destination address, but a host that OVN does not know may have it.
    */
   readonly nextHop: { readonly mac: string; readonly isGuessed?: true } | { readonly missing: string };
 }
@@ -44,60 +45,66 @@ export interface TraceProbe extends PacketHeaders {
 const unknownHostMacs = { sender: '02:00:00:ff:ff:01', receiver: '02:00:00:ff:ff:02' } as const;
 
 /** The UDP ports of DHCP (RFC 2131, 4.1). */
-const dhcp = { server: 67, client: 68 } as const;
+const dhcpPorts = { server: 67, client: 68 } as const;
+
+/** Whether two IP addresses are equal, however they are written. An address counts as a subnet of one. */
+const isSameAddress = (a: string, b: string): boolean => isInSubnet(a, b);
 
 /** Whether a packet is for a DHCP server. */
 export const isDhcpRequest = ({ protocol, port }: Pick<PacketHeaders, 'protocol' | 'port'>): boolean =>
-  protocol === 'udp' && port === dhcp.server;
+  protocol === 'udp' && port === dhcpPorts.server;
 
 /**
  * Builds the packet to trace from the user's input, by resolving its logical ports, addresses and next hop.
- * `input.port` is the TCP or UDP port number.
  * @throws LabError 'input/*' if there is no such logical port, or the addresses or the port number do not fit
  */
 export function buildTraceProbe(network: LogicalNetwork, input: TraceInput): TraceProbe {
-  const { protocol, port = null } = input;
-  const needsPort = protocol !== 'icmp';
-  const hasPort = port !== null;
-  if (needsPort !== hasPort)
-    throw invalidTraceInput('port', port === null ? `${protocol.toUpperCase()} needs a port.` : 'A ping has no port.');
-  const ports = indexPortsByName(network);
-  const from = resolveSender(network, ports, input);
-  const namedDestinationPort = findTracePort(ports, 'to', input.to);
+  const { protocol, port: portNumber = null } = input;
+  const needsPortNumber = protocol !== 'icmp';
+  const hasPortNumber = portNumber !== null;
+  if (needsPortNumber !== hasPortNumber)
+    throw invalidTraceInput(
+      'port',
+      needsPortNumber ? `${protocol.toUpperCase()} needs a port.` : 'A ping has no port.',
+    );
+  const logicalPorts = indexPortsByName(network);
+  const sender = resolveSender(network, logicalPorts, input);
+  const namedDestinationPort = findTracePort(logicalPorts, 'to', input.to);
   if (namedDestinationPort === undefined && !isIpAddress(input.to)) throw unknownPortError('to', input.to);
   const destinations = namedDestinationPort === undefined ? [input.to] : listPortIps(namedDestinationPort);
   if (destinations.length === 0)
     throw invalidTraceInput('to', `${input.to} has no IP address.`, 'Give the address to send to.');
-  const isDhcp = isDhcpRequest({ protocol, port });
-  const sources = listSourceAddresses(network, ports, from, input, isDhcp);
+  const isDhcp = isDhcpRequest({ protocol, port: portNumber });
+  const sources = listSourceAddresses(network, logicalPorts, sender, input, isDhcp);
   // All pairs of a source and a destination address that have the same IP version.
-  const sameVersionPairs = destinations.flatMap((to) =>
-    sources.filter((one) => isIpv6(one) === isIpv6(to)).map((one) => [one, to] as const),
+  const sameVersionPairs = destinations.flatMap((destinationIp) =>
+    sources
+      .filter((sourceIp) => isIpv6(sourceIp) === isIpv6(destinationIp))
+      .map((sourceIp) => [sourceIp, destinationIp] as const),
   );
   // Prefer IPv4.
-  const [source, destination] = sameVersionPairs.find(([one]) => !isIpv6(one)) ?? sameVersionPairs[0] ?? [];
-  const senderTitle = getRowTitle(from.port);
+  const [source, destination] = sameVersionPairs.find(([sourceIp]) => !isIpv6(sourceIp)) ?? sameVersionPairs[0] ?? [];
+  const senderTitle = getRowTitle(sender.port);
   if (source === undefined || destination === undefined)
     throw invalidTraceInput('to', `${senderTitle} and ${input.to} have no addresses of the same IP version.`);
-  // For two single addresses, `isInSubnet` tests whether they are equal.
-  if (isInSubnet(source, destination))
+  if (isSameAddress(source, destination))
     throw invalidTraceInput('to', `${destination} is the address of ${senderTitle} itself.`);
-  const portsWithDestination = [...ports.values()].filter((one) =>
-    listPortIps(one).some((ip) => isInSubnet(ip, destination)),
+  const portsWithDestination = [...logicalPorts.values()].filter((logicalPort) =>
+    listPortIps(logicalPort).some((ip) => isSameAddress(ip, destination)),
   );
-  const portOnSameSwitch = portsWithDestination.find(({ owner }) => owner === from.owner);
+  const portOnSameSwitch = portsWithDestination.find(({ owner }) => owner === sender.owner);
   const onlyPort = portsWithDestination.length === 1 ? portsWithDestination[0] : undefined;
   return {
-    from,
+    from: sender,
     to: namedDestinationPort ?? portOnSameSwitch ?? onlyPort ?? null,
     protocol,
-    sourceMac: from.port.mac ?? unknownHostMacs.sender,
+    sourceMac: sender.port.mac ?? unknownHostMacs.sender,
     source,
     // Clients other than DHCP's use a port from Linux's ephemeral range.
-    sourcePort: isDhcp ? dhcp.client : randomInt(32_768, 61_000),
+    sourcePort: isDhcp ? dhcpPorts.client : randomInt(32_768, 61_000),
     destination,
-    port,
-    nextHop: resolveNextHop(network, ports, from, { source, destination }),
+    port: portNumber,
+    nextHop: resolveNextHop(network, logicalPorts, sender, { source, destination }),
   };
 }
 
@@ -108,8 +115,8 @@ export function buildTraceProbe(network: LogicalNetwork, input: TraceInput): Tra
  */
 function listSourceAddresses(
   network: LogicalNetwork,
-  ports: PortsByName,
-  from: SendingPort,
+  logicalPorts: PortsByName,
+  sender: SendingPort,
   input: TraceInput,
   isDhcp: boolean,
 ): readonly string[] {
@@ -118,13 +125,13 @@ function listSourceAddresses(
   if (input.source !== undefined) return [input.source];
   // A DHCP client that broadcasts has no address yet.
   if (isDhcp && input.to === '255.255.255.255') return ['0.0.0.0'];
-  if (isIpAddress(input.from) && !ports.has(input.from)) return [input.from];
-  if (from.port.ips.length > 0) return from.port.ips;
-  const freeAddress = findFreeAddress(network, ports, from.owner, input.to);
+  if (isIpAddress(input.from) && !logicalPorts.has(input.from)) return [input.from];
+  if (sender.port.ips.length > 0) return sender.port.ips;
+  const freeAddress = findFreeAddress(network, logicalPorts, sender.owner, input.to);
   if (freeAddress !== null) return [freeAddress];
   throw invalidTraceInput(
     'from',
-    `${getRowTitle(from.port)} has no IP address to send from.`,
+    `${getRowTitle(sender.port)} has no IP address to send from.`,
     'Give one with `--source`.',
   );
 }
@@ -151,47 +158,49 @@ export function getMulticastMac(logicalSwitch: LogicalSwitch, address: string): 
  */
 export function resolveNextHop(
   network: LogicalNetwork,
-  ports: PortsByName,
+  logicalPorts: PortsByName,
   { owner: logicalSwitch, port: sendingPort }: SendingPort,
   { source, destination }: Pick<PacketHeaders, 'source' | 'destination'>,
 ): TraceProbe['nextHop'] {
-  const isDestination = (address: string) => isInSubnet(address, destination);
+  const isDestination = (address: string) => isSameAddress(address, destination);
   const directMac =
     getMulticastMac(logicalSwitch, destination) ??
     logicalSwitch.ports.find(({ ips, mac }) => mac !== null && ips.some(isDestination))?.mac;
   if (directMac !== undefined && directMac !== null) return { mac: directMac };
-  const routerPorts = listConnectedRouterPorts(ports, logicalSwitch);
+  const routerPorts = listConnectedRouterPorts(logicalPorts, logicalSwitch);
   const routerWithDestination = routerPorts.find((one) =>
     [...listPortIps(one), ...listVirtualAddresses(network, one.owner)].some(isDestination),
   );
   const defaultGateway =
     routerPorts.find(({ port }) => port.networks.some((cidr) => isInSubnet(cidr, source))) ?? routerPorts[0];
   // A workload does not use its default gateway for a destination in its own subnet.
-  const isOnLink = logicalSwitch.subnets.some((subnet) => isInSubnet(subnet, source) && isDestination(subnet));
-  const router = routerWithDestination ?? (isOnLink ? undefined : defaultGateway);
+  const isInOwnSubnet = logicalSwitch.subnets.some(
+    (subnet) => isInSubnet(subnet, source) && isInSubnet(subnet, destination),
+  );
+  const router = routerWithDestination ?? (isInOwnSubnet ? undefined : defaultGateway);
   if (router !== undefined) return { mac: router.port.mac };
   // A port with the address `unknown` receives the frames for hosts that OVN does not know.
   if (logicalSwitch.ports.some((one) => one !== sendingPort && one.addresses.includes('unknown')))
     return { mac: unknownHostMacs.receiver, isGuessed: true };
   return {
-    missing: `No port of ${getRowTitle(logicalSwitch)} has ${destination}${isOnLink ? '' : ', and it has no router'}`,
+    missing: `No port of ${getRowTitle(logicalSwitch)} has ${destination}${isInOwnSubnet ? '' : ', and it has no router'}`,
   };
 }
 
 /** Formats a packet as the microflow, the last argument of ovn-trace(8). Strings in OVN's expressions are JSON. */
-export function formatMicroflow(probe: PacketHeaders, inPort: string, nextMac: string): string {
-  const { protocol, source, destination, isAnswer } = probe;
+export function formatMicroflow(headers: PacketHeaders, inPort: string, nextHopMac: string): string {
+  const { protocol, source, destination, isAnswer } = headers;
   const version = isIpv6(source) ? 6 : 4;
   const [echoRequestType, echoReplyType] = version === 6 ? [128, 129] : [8, 0];
   const tcpFlags = { syn: 2, synAck: 18 };
   const transport =
     protocol === 'icmp'
       ? [`icmp${version}.type==${isAnswer ? echoReplyType : echoRequestType}`]
-      : [`${protocol}.src==${probe.sourcePort}`, `${protocol}.dst==${probe.port}`];
+      : [`${protocol}.src==${headers.sourcePort}`, `${protocol}.dst==${headers.port}`];
   return [
     `inport==${JSON.stringify(inPort)}`,
-    `eth.src==${probe.sourceMac}`,
-    `eth.dst==${nextMac}`,
+    `eth.src==${headers.sourceMac}`,
+    `eth.dst==${nextHopMac}`,
     `ip${version}.src==${source}`,
     `ip${version}.dst==${destination}`,
     'ip.ttl==64',

@@ -24,6 +24,7 @@ export async function describeUnreplicatedCommits(
   if (endsBeforeFork(replica, fork)) return null;
   const segments = await listWalSegments(operator, replica);
   let commitCount = 0;
+  // `mayBeTwin`: the WAL that would show whether the replicas really share the fork's timeline is gone.
   let isWalIncomplete = fork.mayBeTwin === true;
   for (const [index, { number: timelineId, begin: timelineStart }] of replica.history.entries()) {
     // Only the part of this timeline that lies after the fork counts.

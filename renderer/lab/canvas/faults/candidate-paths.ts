@@ -11,7 +11,7 @@ export interface RoutingSpace {
   readonly heightAboveRow: number;
   /** The y coordinate of the lowest row's centre. */
   readonly lastRowY: number;
-  /** The height of the tunnels below the lowest row. */
+  /** The height of the arcs that draw tunnels below the lowest row. */
   readonly arcHeight: number;
 }
 
@@ -31,9 +31,8 @@ const lanePitchPx = 22;
 const exitFractions = [0.24, 0.14, 0.06, 0.42];
 
 /**
- * Lists the candidate paths for a line between two nodes. Some may cross other nodes, so the caller scores them.
- * There are four shapes: stacked (one node is above the other), bracket (U-shaped), step (down, across and down) and
- * corner (L-shaped). A number that is multiplied by `scale` is a distance in CSS pixels.
+ * Lists the candidate paths for a line between two nodes. Some may cross other nodes, so the caller scores them. A
+ * number that is multiplied by `scale` is a distance in CSS pixels.
  * @param from the centre of the first node
  * @param to the centre of the second node
  */
@@ -42,23 +41,25 @@ export function listCandidatePaths(from: WorldPoint, to: WorldPoint, space: Rout
   if (from.y > to.y) return listCandidatePaths(to, from, space).map((path) => path.toReversed());
   const { nodeSize } = space;
   const xDirection = to.x < from.x ? -1 : 1;
-  const ends = exitFractions.map((fraction) => ({
-    start: from.x + xDirection * fraction * nodeSize.width,
-    end: to.x - xDirection * fraction * nodeSize.width,
+  const exits = exitFractions.map((fraction) => ({
+    upperExit: { x: from.x + xDirection * fraction * nodeSize.width, y: from.y },
+    lowerExit: { x: to.x - xDirection * fraction * nodeSize.width, y: to.y },
   }));
+  const areStacked = Math.abs(to.x - from.x) < nodeSize.width;
+  const facingEdgeX = to.x - xDirection * (nodeSize.width / 2);
   return [
-    ...(Math.abs(to.x - from.x) < nodeSize.width ? listStackedPaths(from, to, space) : []),
-    ...ends.flatMap(({ start, end }) => [
-      ...listBracketPaths({ x: start, y: from.y }, { x: end, y: to.y }, space),
-      ...listStepPaths({ x: start, y: from.y }, { x: end, y: to.y }, to.x - xDirection * (nodeSize.width / 2), space),
+    ...(areStacked ? listStackedPaths(from, to, space) : []),
+    ...exits.flatMap(({ upperExit, lowerExit }) => [
+      ...listBracketPaths(upperExit, lowerExit, space),
+      ...listStepPaths(upperExit, lowerExit, facingEdgeX, space),
     ]),
     ...listCornerPaths(from, to, space),
   ];
 }
 
 /**
- * Lists the U-shaped paths that run above both nodes or below both. `from` and `to` are where the line leaves each
- * node, at the height of its centre.
+ * Lists the U-shaped paths that run above both nodes or below both. Each exit has the x at which the line leaves its
+ * node, and the y of that node's centre.
  */
 function listBracketPaths(
   from: WorldPoint,
@@ -66,25 +67,27 @@ function listBracketPaths(
   { nodeSize, scale, heightAboveRow, lastRowY, arcHeight }: RoutingSpace,
 ): readonly OrthogonalPath[] {
   const halfHeight = nodeSize.height / 2;
-  // `side` is -1 to leave both nodes at the top, and 1 to leave them at the bottom. `y` is the horizontal part's level.
-  const bracket = (side: 1 | -1, y: number): OrthogonalPath => [
-    { x: from.x, y: from.y + side * halfHeight },
-    { x: from.x, y },
-    { x: to.x, y },
-    { x: to.x, y: to.y + side * halfHeight },
-  ];
+  const buildBracket = (edge: 'top' | 'bottom', levelY: number): OrthogonalPath => {
+    const edgeOffset = edge === 'top' ? -halfHeight : halfHeight;
+    return [
+      { x: from.x, y: from.y + edgeOffset },
+      { x: from.x, y: levelY },
+      { x: to.x, y: levelY },
+      { x: to.x, y: to.y + edgeOffset },
+    ];
+  };
   const firstLaneY = to.y + halfHeight + (to.y >= lastRowY ? arcHeight : 0) + 14 * scale;
   const fitsAboveRow = heightAboveRow >= 26 * scale;
   return [
-    ...(fitsAboveRow ? [bracket(-1, from.y - halfHeight - heightAboveRow / 2 - scale)] : []),
+    ...(fitsAboveRow ? [buildBracket('top', from.y - halfHeight - heightAboveRow / 2 - scale)] : []),
     // Between rows of compact nodes there is space for a line, but not for a label.
-    ...(to.y < lastRowY ? [bracket(1, to.y + halfHeight + 7 * scale)] : []),
-    ...[0, 1, 2, 3].map((lane) => bracket(1, firstLaneY + lane * lanePitchPx * scale)),
+    ...(to.y < lastRowY ? [buildBracket('bottom', to.y + halfHeight + 7 * scale)] : []),
+    ...[0, 1, 2, 3].map((lane) => buildBracket('bottom', firstLaneY + lane * lanePitchPx * scale)),
   ];
 }
 
 /**
- * Lists the paths that go down from the upper node and enter the lower node from above.
+ * Lists the paths that go down from the upper node, across, and down into the lower node.
  * @param facingEdgeX the x coordinate of the lower node's side that faces the upper node
  */
 function listStepPaths(
@@ -95,9 +98,9 @@ function listStepPaths(
 ): readonly OrthogonalPath[] {
   const start = { x: from.x, y: from.y + nodeSize.height / 2 };
   const end = { x: to.x, y: to.y - nodeSize.height / 2 };
-  const gap = end.y - start.y;
-  if (gap <= 0) return [];
-  const clearance = Math.min(gap / 2, 14 * scale);
+  const verticalGap = end.y - start.y;
+  if (verticalGap <= 0) return [];
+  const clearance = Math.min(verticalGap / 2, 14 * scale);
   const [upperY, lowerY] = [start.y + clearance, end.y - clearance];
   const passingX = facingEdgeX + Math.sign(facingEdgeX - to.x) * 6 * scale;
   return [
@@ -120,14 +123,14 @@ function listStackedPaths(
   to: WorldPoint,
   { nodeSize, scale }: RoutingSpace,
 ): readonly OrthogonalPath[] {
-  const middle = (from.x + to.x) / 2;
+  const middleX = (from.x + to.x) / 2;
   const halfOverlap = (nodeSize.width - Math.abs(to.x - from.x)) / 2;
-  const straight = [-0.5, 0.5].map((part) => [
-    { x: middle + part * halfOverlap, y: from.y + nodeSize.height / 2 },
-    { x: middle + part * halfOverlap, y: to.y - nodeSize.height / 2 },
+  const straight = [-0.5, 0.5].map((overlapFraction) => [
+    { x: middleX + overlapFraction * halfOverlap, y: from.y + nodeSize.height / 2 },
+    { x: middleX + overlapFraction * halfOverlap, y: to.y - nodeSize.height / 2 },
   ]);
-  const aroundRight = [8, 20].map((distance) => {
-    const x = Math.max(from.x, to.x) + nodeSize.width / 2 + distance * scale;
+  const aroundRight = [8, 20].map((distancePx) => {
+    const x = Math.max(from.x, to.x) + nodeSize.width / 2 + distancePx * scale;
     return [
       { x: from.x + nodeSize.width / 2, y: from.y },
       { x, y: from.y },
@@ -149,7 +152,7 @@ function listCornerPaths(
 ): readonly OrthogonalPath[] {
   if (Math.abs(to.x - from.x) < nodeSize.width) return [];
   // The line starts and ends off-centre, on the halves of the two nodes that face each other.
-  const corner = (sourceCentre: WorldPoint, targetCentre: WorldPoint): readonly OrthogonalPath[] => {
+  const buildCorner = (sourceCentre: WorldPoint, targetCentre: WorldPoint): readonly OrthogonalPath[] => {
     const [xDirection, yDirection] = [
       Math.sign(targetCentre.x - sourceCentre.x),
       Math.sign(targetCentre.y - sourceCentre.y),
@@ -163,5 +166,5 @@ function listCornerPaths(
     const isFirstSegmentTooShort = (y - start.y) * yDirection < 12 * scale;
     return isFirstSegmentTooShort ? [] : [[start, { x: start.x, y }, end]];
   };
-  return [...corner(from, to), ...corner(to, from).map((path) => path.toReversed())];
+  return [...buildCorner(from, to), ...buildCorner(to, from).map((path) => path.toReversed())];
 }

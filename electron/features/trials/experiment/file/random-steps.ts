@@ -34,7 +34,7 @@ export function generateRandomSteps(
   // A fault generator draws the node or the amounts of a fault, and returns its step.
   const partitionGenerator = (shape: 'isolate' | 'one-way' | 'bridge' | 'ring') => (): ScheduleStep => ({
     kind: 'partition',
-    shape: shape,
+    shape,
     // Only partitions with explicit sides have sizes.
     sizes: [],
     // A ring involves all members, so it has no target.

@@ -26,14 +26,14 @@ interface Baseline {
 }
 
 /**
- * Owns the one lab that a worker of a recipe test uses. The lab is reused by the next case if it has the same shape
- * (node count and settings) and is healthy, and is replaced otherwise.
+ * Owns the one lab that a worker of a recipe test uses. The next case reuses the lab if it is healthy and has the same
+ * `LabShape` (node count and settings). Otherwise the lab is replaced.
  */
 export class LabFixture {
-  #name: string | null = null;
+  #labName: string | null = null;
   #lab: TestedLab | null = null;
-  /** The shape of the current lab, for comparison. Empty until that lab has been found healthy. */
-  #shapeJson = '';
+  /** The `LabShape` of the current lab as JSON. Null until that lab has been found healthy. */
+  #shapeJson: string | null = null;
   #baseline: Baseline | null = null;
   /** Reports progress. The running case sets it. */
   note: (text: string) => void = () => undefined;
@@ -45,9 +45,10 @@ export class LabFixture {
     return this.#lab;
   }
 
-  /** The time in which a lab has to work again, before it is multiplied by the lab's timeout factor. */
+  /** The time that a lab gets to recover. Callers multiply it by the lab's timeout factor. */
   get recoveryTimeoutMs(): number {
-    return Math.max(90, 3 * (this.options.recipe.canary?.failover ?? 0)) * 1000;
+    const failoverSeconds = this.options.recipe.canary?.failover ?? 0;
+    return Math.max(90, 3 * failoverSeconds) * 1000;
   }
 
   /**
@@ -79,7 +80,7 @@ export class LabFixture {
     await this.discard();
     if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
     const name = nextName();
-    this.#name = name;
+    this.#labName = name;
     this.note(`deploying ${name}`);
     const { runId } = await backend.client.call('lab.deploy', { ...request, name, nodes, settings });
     await waitForAll([
@@ -90,8 +91,8 @@ export class LabFixture {
 
   /** Starts watching the lab that {@link deploy} created, and returns it. */
   async open(): Promise<TestedLab> {
-    if (this.#name === null) throw new LabError('internal', 'No lab was deployed.');
-    this.#lab ??= await TestedLab.open(this.options.backend, this.#name, this.options.signal);
+    if (this.#labName === null) throw new LabError('internal', 'No lab was deployed.');
+    this.#lab ??= await TestedLab.open(this.options.backend, this.#labName, this.options.signal);
     return this.#lab;
   }
 
@@ -108,7 +109,7 @@ export class LabFixture {
 
   /** Destroys the lab, if there is one. @throws LabError 'engine/refused' if some of its resources remain */
   async discard(): Promise<void> {
-    const name = this.#name;
+    const name = this.#labName;
     this.#lab?.close();
     if (name === null) return;
     this.note(`removing ${name}`);
@@ -121,11 +122,11 @@ export class LabFixture {
   }
 
   /**
-   * Hands the lab over to the user, so that `quorate finish` completes it like any other lab.
+   * Hands the lab over to the user. Its trial record is removed, so `quorate finish` treats it like any other lab.
    * @returns its name; null if there is none
    */
   async abandon(): Promise<string | null> {
-    const name = this.#name;
+    const name = this.#labName;
     this.#clear();
     if (name !== null) await this.options.backend.openTrials.forget(name);
     return name;
@@ -133,19 +134,18 @@ export class LabFixture {
 
   #clear(): void {
     this.#lab?.close();
-    this.#name = this.#lab = this.#baseline = null;
-    this.#shapeJson = '';
+    this.#labName = this.#lab = this.#baseline = this.#shapeJson = null;
   }
 
   /** Describes how a lab is worse than after its deploy, without a full stop. Null if it is not. */
-  describeDegradation({ view, verdict }: TestedLab): string | null {
+  describeDegradation({ view, verdict: headline }: TestedLab): string | null {
     // Right after the deploy there is no baseline yet, and these defaults then accept any healthy lab.
     const { margin, warningCount, isGreen } = this.#baseline ?? { margin: 0, warningCount: Infinity, isGreen: false };
     // A setting can cause a warning on purpose, so warnings only count if there are more than after the deploy.
     const hasNewWarnings = view.warnings.length > warningCount;
     const problem = explainUnhealthy(hasNewWarnings ? view : { ...view, warnings: [] });
     if (problem !== null) return problem;
-    if (verdict.margin < margin) return `the verdict is "${verdict.text}", but it could lose any ${margin} before`;
-    return isGreen && verdict.mark !== 'ok' ? `the verdict "${verdict.text}" is not green` : null;
+    if (headline.margin < margin) return `the verdict is "${headline.text}", but it could lose any ${margin} before`;
+    return isGreen && headline.mark !== 'ok' ? `the verdict "${headline.text}" is not green` : null;
   }
 }

@@ -27,8 +27,8 @@ import { holdWritesStep, saveRowsStep } from './keep-rows.ts';
 import { refuseCutSource } from '../../../../core/recipes/across-cuts.ts';
 
 /**
- * The action `start-active`: restarts a backup as an active server although it has a source (a server to replicate
- * from), to provoke a split brain. ovn-ctl only passes `--active` on to the server if the option comes after `--`.
+ * The action `start-active`: provokes a split brain by restarting a backup as an active server, although it still has a
+ * source (a server to replicate from).
  */
 export const startActiveAction = nodeAction({
   info: {
@@ -40,7 +40,7 @@ export const startActiveAction = nodeAction({
     splits: true,
     loses: 'Nothing now. When the split is repaired, the writes on one of the two servers.',
   },
-  plan: (request) => planRestartAsActive(request, /* withSource */ true),
+  plan: (request) => planRestartAsActive(request, /* keepsSource */ true),
 });
 
 /**
@@ -57,15 +57,11 @@ export const restartAloneAction = nodeAction({
     splits: true,
     loses: 'Nothing now. When the split is repaired, the writes on one of the two servers.',
   },
-  plan: (request) => planRestartAsActive(request, /* withSource */ false),
+  plan: (request) => planRestartAsActive(request, /* keepsSource */ false),
 });
 
-/**
- * Plans restarting a node's servers as active, without changing their saved roles.
- * @param withSource whether a server keeps its source, i.e. the server from which it replicated. A server with a source
- *   needs `--active` to start as active.
- */
-function planRestartAsActive(request: NodeActionRequest, withSource: boolean): readonly Step[] {
+/** Plans restarting a node's servers as active, without changing their saved roles. */
+function planRestartAsActive(request: NodeActionRequest, keepsSource: boolean): readonly Step[] {
   const { node } = request;
   const affectedDatabases = getSelectedDatabases(request);
   const view = requireRespondingServers(request, node, affectedDatabases);
@@ -73,18 +69,19 @@ function planRestartAsActive(request: NodeActionRequest, withSource: boolean): r
   return [
     commandsStep('restart', `Restart the servers of ${node}`, [
       affectedDatabases.map(({ id }) => {
-        const source = withSource ? sources[id] : null;
+        const source = keepsSource ? sources[id] : null;
         const syncFromFlag = source === null ? [] : [`--db-${id}-sync-from-addr=${source.address.mgmt}`];
+        // A server with a source needs `--active` to start as active. ovn-ctl only passes it on after `--`.
         const activeFlag = source === null ? [] : ['--', '--active'];
         return on(node, ovnCtl, ...syncFromFlag, ...insecureRemoteOptions, `restart_${id}_ovsdb`, ...activeFlag);
       }),
     ]),
-    activeStep(node, affectedDatabases),
+    waitUntilActiveStep(node, affectedDatabases),
   ];
 }
 
 /** A step that waits until the node is active for these databases, and reports any split brain. */
-function activeStep(node: string, affectedDatabases: readonly OvnDatabase[]): StepOf<'wait'> {
+function waitUntilActiveStep(node: string, affectedDatabases: readonly OvnDatabase[]): StepOf<'wait'> {
   return {
     kind: 'wait',
     id: 'active',
@@ -97,9 +94,11 @@ function activeStep(node: string, affectedDatabases: readonly OvnDatabase[]): St
     },
     describeResult: (view) => {
       const splitDatabases = affectedDatabases.filter((database) => listActiveNodes(view, database).length > 1);
-      return splitDatabases.length === 0
-        ? `${node} is active.`
-        : `${formatList(splitDatabases.map((one) => `${one.short}: ${formatList(listActiveNodes(view, one))}`))} take writes.`;
+      if (splitDatabases.length === 0) return `${node} is active.`;
+      const splitTexts = splitDatabases.map(
+        (database) => `${database.short}: ${formatList(listActiveNodes(view, database))}`,
+      );
+      return `${formatList(splitTexts)} take writes.`;
     },
     script: syncStatusCommands(node),
   };
@@ -123,8 +122,8 @@ export const repairSplitAction = nodeAction({
 });
 
 /**
- * Plans the repair of a split brain, in which `node` is the survivor:
- * 1. Stop northd, and hold the other active servers, i.e. make them read-only.
+ * Plans the repair of a split brain, in which the rows of the chosen node survive:
+ * 1. Stop northd, and make the other active servers read-only.
  * 2. Save their rows to files, if the survivor lacks any.
  * 3. Let them replicate from the survivor, and save the new roles on all these nodes.
  * 4. Start northd beside the active Northbound, and wait until the backups are in sync.
@@ -148,29 +147,30 @@ function planSplitRepair(request: NodeActionRequest): readonly Step[] {
   const survivor = getActiveBackupNode(request, node);
   const activeNodes = new Set(splitDatabases.flatMap((database) => listActiveNodes(view, database)));
   const nodesToDemote = [...activeNodes].filter((name) => name !== node);
+  // Null if a database that is not repaired has no single active node. northd then stays where it is.
   const activeAfterRepair = predictActiveNodes(request, view, splitDatabases, survivor);
+  const survivorNorthdTargets = activeAfterRepair?.nb.node === node ? activeAfterRepair : null;
   const northdMove =
     activeAfterRepair === null ? null : planNorthdMove(view, activeAfterRepair.nb, activeAfterRepair.sb);
-  // A source is the server from which a backup replicates. It is null for an active server.
+  // In the split databases, the survivor stays active, so it has no source.
   const survivorSources = {
     ...getCurrentSources(request, view, node),
     ...Object.fromEntries(splitDatabases.map(({ id }) => [id, null])),
   };
-  const discardedServers = splitDatabases.flatMap((database) =>
+  const serversToDemote = splitDatabases.flatMap((database) =>
     listActiveNodes(view, database).flatMap((other) => (other === node ? [] : [{ node: other, database }])),
   );
-  for (const one of discardedServers)
-    refuseCutSource(view.name, findOvnDatabaseView(view, one.database), one.node, node);
+  for (const server of serversToDemote)
+    refuseCutSource(view.name, findOvnDatabaseView(view, server.database), server.node, node);
   return [
     ...stopNorthdStep(northdMove?.stop ?? []),
-    holdWritesStep(discardedServers),
-    saveRowsStep(discardedServers, node),
+    holdWritesStep(serversToDemote),
+    saveRowsStep(serversToDemote, node),
     commandsStep(
       'demote',
       `Let ${formatList(nodesToDemote)} replicate from ${node}`,
       [
-        // The last argument of `saveRoles` is the active nodes if northd will run on that node, and otherwise null.
-        [saveRoles(node, survivorSources, activeAfterRepair?.nb.node === node ? activeAfterRepair : null)],
+        [saveRoles(node, survivorSources, survivorNorthdTargets)],
         ...nodesToDemote.map((other) => {
           const affectedDatabases = splitDatabases.filter((database) =>
             listActiveNodes(view, database).includes(other),
@@ -181,7 +181,7 @@ function planSplitRepair(request: NodeActionRequest): readonly Step[] {
           };
           return [
             ...affectedDatabases.flatMap((database) => buildFollowCommands(view, other, database, survivor)),
-            saveRoles(other, sources, null),
+            saveRoles(other, sources, /* northdTargets */ null),
           ];
         }),
       ],

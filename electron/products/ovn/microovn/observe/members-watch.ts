@@ -10,73 +10,80 @@ import { MemberStatusPoller, type RespondingNode } from './member-status.ts';
 import { UnjoinedSource } from './unjoined-source.ts';
 
 /**
- * The monitored tables of the cluster database of Quorate's re-creation of MicroOVN
- * (resources/images/microovn/microovn.ovsschema).
+ * The monitored tables of the cluster database. Quorate's reimplementation of MicroOVN defines them in
+ * resources/images/microovn/microovn.ovsschema.
  */
 const memberTables: TableRequests = {
   Member: { columns: ['name', 'address', 'role', 'services', 'planned'], sets: ['services', 'planned'] },
 };
 
 /**
- * Observes the members of a MicroOVN cluster. It combines the table `Member` of the cluster database with the status
- * that a daemon gets by querying all members.
+ * Observes the members of a MicroOVN cluster. It combines the table `Member` of the cluster database with each member's
+ * status, which it reads from one daemon.
  */
 export class MembersWatch implements ProductMembership, ObserverPart {
-  readonly #table: TablesWatch;
-  readonly #status: MemberStatusPoller;
+  readonly #memberTable: TablesWatch;
+  readonly #statusPoller: MemberStatusPoller;
   /** The sources that poll the daemons of nodes that are not in a cluster yet. */
-  readonly #unjoined: NodeSources<UnjoinedSource>;
+  readonly #unjoinedSources: NodeSources<UnjoinedSource>;
 
-  /** @param path the path of the daemon's control socket in a node */
+  /** @param socketPath the path of the daemon's control socket in a node */
   constructor(
     private readonly lab: ObservedLab,
     private readonly ovn: OvnServers,
-    path: string,
+    socketPath: string,
   ) {
-    this.#table = ovn.contents('cluster', memberTables);
-    this.#status = new MemberStatusPoller(path, () => this.#chooseNodeToQuery(), lab.reportChange);
-    this.#unjoined = lab.openSources(
-      (options) => new UnjoinedSource({ ...options, path, hasServers: () => ovn.isResponding(options.node) }),
+    this.#memberTable = ovn.contents('cluster', memberTables);
+    this.#statusPoller = new MemberStatusPoller(socketPath, () => this.#chooseNodeToQuery(), lab.reportChange);
+    this.#unjoinedSources = lab.openSources(
+      (options) =>
+        new UnjoinedSource({ ...options, path: socketPath, hasServers: () => ovn.isResponding(options.node) }),
     );
   }
 
   get all(): readonly ProductMember[] {
-    return readMicroovnMembers(this.#table.tables, this.#table.observed(), (member) => this.#status.getStatus(member));
+    return readMicroovnMembers(this.#memberTable.tables, this.#memberTable.observed(), (member) =>
+      this.#statusPoller.getStatus(member),
+    );
   }
 
   /** Returns the observation of a node whose daemon reports that it is in no cluster, or null for any other node. */
   unjoined(node: string): Observed | null {
-    const source = this.#unjoined.get(node);
+    const source = this.#unjoinedSources.get(node);
     if (source?.answers !== true || this.ovn.isResponding(node)) return null;
     return { source: 'microovnd', observedAt: source.lastAnswerAt, answers: true };
   }
 
   get settled(): boolean {
-    return this.#status.settled;
+    return this.#statusPoller.settled;
   }
 
   /** Reads the statuses again if members have changed, or a node has started or stopped responding. */
   react(): void {
     const members = this.all.map(({ member }) => `${member.name} ${member.role}`);
-    const responsiveness = this.lab.nodes.names.map((node) => `${node} ${this.#responds(node)}`);
+    const responsiveness = this.lab.nodes.names.map((node) => `${node} ${this.#isResponding(node)}`);
     const node = this.#chooseNodeToQuery();
-    this.#status.updateMembers(node === null ? '' : [node.name, ...members, ...responsiveness].join('\n'));
+    // The poller reads the statuses whenever this text changes. An empty text means that no daemon can be queried.
+    const fingerprint = node === null ? '' : [node.name, ...members, ...responsiveness].join('\n');
+    this.#statusPoller.updateMembers(fingerprint);
   }
 
   close(): void {
-    this.#status.close();
+    this.#statusPoller.close();
   }
 
-  #responds(node: string): boolean {
-    return this.#unjoined.get(node)?.answers === true || this.ovn.isResponding(node);
+  #isResponding(node: string): boolean {
+    return this.#unjoinedSources.get(node)?.answers === true || this.ovn.isResponding(node);
   }
 
   /** Returns a member that responds, preferably one that is not cut, or null if there is none. */
   #chooseNodeToQuery(): RespondingNode | null {
     const { nodes, sockets } = this.lab;
-    const names = new Set(this.all.map(({ member }) => member.name));
-    const [best] = nodes.preferConnected(nodes.all.filter(({ node }) => names.has(node) && this.#responds(node)));
-    return best === undefined ? null : { name: best.node, sockets: sockets(best.id) };
+    const memberNames = new Set(this.all.map(({ member }) => member.name));
+    const [preferredNode] = nodes.preferConnected(
+      nodes.all.filter(({ node }) => memberNames.has(node) && this.#isResponding(node)),
+    );
+    return preferredNode === undefined ? null : { name: preferredNode.node, sockets: sockets(preferredNode.id) };
   }
 }
 

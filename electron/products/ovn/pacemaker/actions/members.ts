@@ -12,7 +12,7 @@ import { describeUnresponsivePacemaker } from '../unresponsive.ts';
  * How long an action may take to have its effect. A failover takes 5 to 10 s, and stopping a resource up to 20 s (the
  * timeout of its agent).
  */
-const settleTimeoutMs = 90_000;
+const effectTimeoutMs = 90_000;
 
 /**
  * Returns the node that an action applies to.
@@ -28,10 +28,11 @@ export function requireClusterMember({ node }: NodeActionRequest): string {
 
 /**
  * Chooses a node on which commands for the whole Pacemaker cluster can run.
+ * @param excludedNode a node that must not be chosen; by default none
  * @throws LabError 'node/not-running' if there is none, 'source/silent' if that is unknown
  */
-export function chooseControlNode(lab: ActionRequest, excludedNode = ''): string {
-  return choosePacemakerPeer(lab, listCorosyncNodes(lab), excludedNode);
+export function chooseControlNode(request: ActionRequest, excludedNode = ''): string {
+  return choosePacemakerPeer(request, listCorosyncNodes(request), excludedNode);
 }
 
 /**
@@ -50,16 +51,15 @@ export function describePacemakerNode(view: LabView, node: string): string {
 }
 
 /**
- * The last step of an action, which waits until it has had its effect.
+ * Returns the last step of an action, which waits until the action has had its effect.
  * @param unmet returns what is still missing, or null when the wait is over
- * @param tells describes the outcome
  */
 export function waitForEffectStep(
   executingNode: string,
   title: string,
   unmet: (view: LabView) => string | null,
-  tells: (view: LabView) => string,
+  describeResult: (view: LabView) => string,
 ): StepOf<'wait'> {
   const script = [on(executingNode, 'crm_resource', '--wait', '--timeout=90')];
-  return { kind: 'wait', id: 'settled', title, timeout: settleTimeoutMs, unmet, describeResult: tells, script };
+  return { kind: 'wait', id: 'settled', title, timeout: effectTimeoutMs, unmet, describeResult, script };
 }

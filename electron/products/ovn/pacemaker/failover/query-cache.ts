@@ -11,7 +11,7 @@ import type { ClusterQueryResult } from './cluster-query.ts';
  */
 const cachePath = '/run/quorate-simulations.json';
 
-const schema = v.pipe(
+const cacheFileSchema = v.pipe(
   v.string(),
   v.parseJson(),
   v.object({
@@ -24,17 +24,20 @@ const schema = v.pipe(
 export type ClusterQueryResults = Readonly<Record<string, ClusterQueryResult>>;
 
 /**
- * Reads the results that a node has cached for this state of the cluster. Returns none if it has none, or they cannot
- * be read.
+ * Reads the results that a node has cached for this state of the cluster. The result is empty if there are none, or
+ * they cannot be read.
  */
 export async function readCachedQueryResults(
   sockets: NodeSockets,
-  state: string,
+  clusterState: string,
   timeoutMs: number,
 ): Promise<ClusterQueryResults> {
   try {
-    const cached = v.safeParse(schema, (await readNodeFile(sockets, `file:${cachePath}`, timeoutMs))?.toString());
-    return cached.success && cached.output.state === state ? cached.output.answers : {};
+    const cached = v.safeParse(
+      cacheFileSchema,
+      (await readNodeFile(sockets, `file:${cachePath}`, timeoutMs))?.toString(),
+    );
+    return cached.success && cached.output.state === clusterState ? cached.output.answers : {};
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
     return {};
@@ -47,13 +50,13 @@ export async function readCachedQueryResults(
  */
 export async function writeCachedQueryResults(
   engine: NodeAccess,
-  id: string,
-  state: string,
+  containerId: string,
+  clusterState: string,
   results: ClusterQueryResults,
 ): Promise<void> {
   try {
-    const stdin = JSON.stringify({ state, answers: results });
-    await engine.exec(id, ['dd', `of=${cachePath}`, 'bs=64k', 'status=none'], { stdin, timeout: 10_000 });
+    const stdin = JSON.stringify({ state: clusterState, answers: results });
+    await engine.exec(containerId, ['dd', `of=${cachePath}`, 'bs=64k', 'status=none'], { stdin, timeout: 10_000 });
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
   }

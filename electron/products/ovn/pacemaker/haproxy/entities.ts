@@ -5,28 +5,29 @@ import { describeBalancerProblem, type HaproxyBackend, type BalancerFacts } from
 
 /**
  * Converts HAProxy's backends into entities of the lab, for display. A backend is shown on each node that gets its
- * traffic, i.e. on all servers that are UP. While the balancer does not respond, it is on no node.
+ * traffic, i.e. on all servers that are UP. While the balancer is unresponsive or cut off, its backends are on no node.
  */
-export function buildBackendEntities(facts: BalancerFacts, backends: readonly HaproxyBackend[]): readonly EntityView[] {
-  const condition = describeBalancerProblem(facts);
-  const isCurrent = facts.answers && !facts.cut;
+export function buildBackendEntities(
+  balancer: BalancerFacts,
+  backends: readonly HaproxyBackend[],
+): readonly EntityView[] {
+  const balancerProblem = describeBalancerProblem(balancer);
+  const areStatsCurrent = balancer.answers && !balancer.cut;
   return backends.flatMap(({ name, short }): readonly EntityView[] => {
-    const stat = facts.stats.find((one) => one.name === name);
-    if (stat === undefined && isCurrent) return [];
-    const servers = stat?.servers ?? [];
+    const backendStats = balancer.stats.find((one) => one.name === name);
+    if (backendStats === undefined && areStatsCurrent) return [];
+    const servers = areStatsCurrent ? (backendStats?.servers ?? []) : [];
     return [
       {
         kind: 'backend',
         name,
-        state: isCurrent ? (stat?.status ?? null) : 'unknown',
+        state: areStatsCurrent ? (backendStats?.status ?? null) : 'unknown',
         pending: false,
-        on: isCurrent
-          ? servers.filter(({ up }) => up).map((server) => ({ node: server.name, state: server.status }))
-          : [],
+        on: servers.filter(({ up }) => up).map((server) => ({ node: server.name, state: server.status })),
         facts: [
           { id: 'database', label: 'Database', value: short },
-          ...(condition === null ? [] : [{ label: 'Why', value: `${facts.node} ${condition}` }]),
-          ...(isCurrent ? servers : []).map(serverFact),
+          ...(balancerProblem === null ? [] : [{ label: 'Why', value: `${balancer.node} ${balancerProblem}` }]),
+          ...servers.map(buildServerFact),
         ],
       },
     ];
@@ -34,13 +35,13 @@ export function buildBackendEntities(facts: BalancerFacts, backends: readonly Ha
 }
 
 /**
- * Describes the state of a server in HAProxy, e.g. `UP since 12:03:04, L7OK, 5 sessions` or
+ * Describes a server's status, last health check and sessions, e.g. `UP since 12:03:04, L7OK, 5 sessions` or
  * `DOWN since 12:03:04, L7TOUT`.
  */
-export function describeHaproxyServer({ status, check, since, sessions }: WatchedServer): string {
+export function describeHaproxyServer({ status, check: checkResult, since, sessions }: WatchedServer): string {
   const parts = [
     `${status}${since === null ? '' : ` since ${formatTimeOfDay(since)}`}`,
-    ...(check === null ? [] : [check]),
+    ...(checkResult === null ? [] : [checkResult]),
     ...(sessions === null || sessions === 0 ? [] : [`${sessions} ${sessions === 1 ? 'session' : 'sessions'}`]),
   ];
   return parts.join(', ');
@@ -49,12 +50,12 @@ export function describeHaproxyServer({ status, check, since, sessions }: Watche
 /** Formats a time of day, e.g. `12:03:04`. */
 const formatTimeOfDay = (at: Millis): string => new Date(at).toTimeString().slice(0, 8);
 
-function serverFact(server: WatchedServer): EntityFact {
-  const { name, status, check } = server;
+function buildServerFact(server: WatchedServer): EntityFact {
+  const { name, status, check: checkResult } = server;
   return {
     id: 'server',
     label: name,
     value: describeHaproxyServer(server),
-    parts: { node: name, status, check: check ?? status },
+    parts: { node: name, status, check: checkResult ?? status },
   };
 }

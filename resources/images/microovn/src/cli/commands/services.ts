@@ -25,8 +25,8 @@ export const enableCommand: MicroOvnCommand = {
   run: async (invocation) => {
     const { service, flags } = parseInvocation(invocation);
     checkConfig(service, flags.list('config'));
-    await changeService(invocation, 'enable', (daemon, name, target) =>
-      daemon.call('PUT /1.0/service/:name', { params: { name }, query: target, timeout: TIMEOUT_SECONDS }),
+    await changeService(invocation, 'enable', (daemon, name, targetQuery) =>
+      daemon.call('PUT /1.0/service/:name', { params: { name }, query: targetQuery, timeout: TIMEOUT_SECONDS }),
     );
   },
 };
@@ -46,48 +46,50 @@ export const disableCommand: MicroOvnCommand = {
     NODE_FLAG,
   ],
   run: (invocation) =>
-    changeService(invocation, 'disable', (daemon, name, target) =>
+    changeService(invocation, 'disable', (daemon, name, targetQuery) =>
       daemon.call('DELETE /1.0/service/:name', {
         params: { name },
         query: invocation.flags.bool('allow-disable-last-central')
-          ? { ...target, allowDisableLastCentral: 'true' }
-          : target,
+          ? { ...targetQuery, allowDisableLastCentral: 'true' }
+          : targetQuery,
         timeout: TIMEOUT_SECONDS,
       }),
     ),
 };
 
-/** Sends the request that enables or disables a service. `target` names the member, and is empty for this one. */
-type ServiceCall = (
+/**
+ * Sends the request that enables or disables a service. `targetQuery` names the member, and is empty for the local one.
+ */
+type SendServiceRequest = (
   daemon: MicroOvnInvocation['daemon'],
   service: MicroOvnService,
-  target: { target?: string },
+  targetQuery: { target?: string },
 ) => Promise<ServiceChange>;
 
 /**
- * The common part of `enable` and `disable`: sends the request through `call`, and prints the result and any warnings.
- * Errors get MicroOVN's form, `failed to enable service 'switch': '<cause>'`.
+ * The common part of `enable` and `disable`: sends the request, and prints the result and any warnings. Errors get
+ * MicroOVN's form, `failed to enable service 'switch': '<cause>'`.
  */
 async function changeService(
   invocation: MicroOvnInvocation,
   verb: 'enable' | 'disable',
-  call: ServiceCall,
+  sendRequest: SendServiceRequest,
 ): Promise<void> {
   const { service, flags } = parseInvocation(invocation);
   const { out, err, now, daemon } = invocation;
-  const node = flags.text('node');
+  const targetMember = flags.text('node');
   let result: ServiceChange;
   try {
     if (service === 'bgp') throw new CommandError(BGP_ERROR_MESSAGES[verb]);
-    result = await call(daemon, service, node === '' ? {} : { target: node });
+    result = await sendRequest(daemon, service, targetMember === '' ? {} : { target: targetMember });
   } catch (thrown) {
     if (!(thrown instanceof CommandError)) throw thrown;
     throw prefixCommandError(new CommandError(`'${thrown.message}'`), `failed to ${verb} service '${service}': `);
   }
   out(`Service ${service} ${verb}d\n`);
-  const verbose = flags.bool('verbose');
-  if (verbose) out(`New Environment: ${result.environmentGenerated ? 'Generated' : 'Not Generated'}\n\n`);
-  for (const warning of centralWarnings(result.centrals, verbose)) err(`${formatGoLogPrefix(now())}${warning}\n`);
+  const isVerbose = flags.bool('verbose');
+  if (isVerbose) out(`New Environment: ${result.environmentGenerated ? 'Generated' : 'Not Generated'}\n\n`);
+  for (const warning of listCentralWarnings(result.centrals, isVerbose)) err(`${formatGoLogPrefix(now())}${warning}\n`);
 }
 
 const BGP_ERROR_MESSAGES = {
@@ -114,17 +116,20 @@ function checkConfig(service: string, pairs: readonly string[]): void {
 }
 
 /**
- * Returns MicroOVN's warnings about the number of members with `central` (the OVN databases): an even number, or fewer
- * than three. There are none for 0. With `-v` they are longer.
+ * Returns MicroOVN's warnings if the number of members with `central` (the OVN databases) is even, or is one or two.
+ * There are no warnings for 0.
  */
-function centralWarnings(centrals: number, verbose: boolean): readonly string[] {
-  if (centrals === 0) return [];
-  const evenCountWarning = verbose
+function listCentralWarnings(centralCount: number, isVerbose: boolean): readonly string[] {
+  if (centralCount === 0) return [];
+  const evenCountWarning = isVerbose
     ? 'Cluster with even number of members has same fault tolerance, but higher quorum requirements, than cluster with one less member.'
     : 'OVN Cluster has even number of members';
-  const tooFewWarning = verbose
+  const tooFewWarning = isVerbose
     ? "Cluster with less than 3 nodes can't tolerate any node failures."
     : 'OVN Cluster has critically few members';
-  const warnings = [...(centrals % 2 === 0 ? [evenCountWarning] : []), ...(centrals < 3 ? [tooFewWarning] : [])];
+  const warnings = [
+    ...(centralCount % 2 === 0 ? [evenCountWarning] : []),
+    ...(centralCount < 3 ? [tooFewWarning] : []),
+  ];
   return warnings.map((warning) => `[central] Warning: ${warning}`);
 }
