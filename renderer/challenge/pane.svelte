@@ -85,7 +85,7 @@
   bind:body
 >
   {#snippet headerButtons()}
-    <Menu items={menuItems} name={words.common.more(challengeWords.pane.toLowerCase())}>
+    <Menu items={menuItems} label={words.common.more(challengeWords.pane.toLowerCase())}>
       {#snippet trigger()}<Icon icon={Ellipsis} />{/snippet}
     </Menu>
   {/snippet}
@@ -99,7 +99,7 @@
   {#if view.state === 'failed' || hasErased(view.goals)}
     <div><Button disabled={isBusy} onclick={() => void challenge.restart()}>{challengeWords.again}</Button></div>
   {/if}
-  {#if view.ending !== null}<Ending causes={view.ending.causes} typed={view.ending.typed} />{/if}
+  {#if view.ending !== null}<Ending causes={view.ending.causes} typedCommands={view.ending.typed} />{/if}
   {#each visibleHints as { kind, lines } (kind)}
     <Part title={challengeWords.hints[kind]}>
       {#if kind === 'repair'}<Repair commands={lines} />

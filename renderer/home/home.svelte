@@ -106,30 +106,25 @@
         </Button>
         <ImportFile
           bind:this={fileImporter}
-          onOptions={onOpenDeployOptions}
-          attempt={runOrShowError}
+          onOpenDeployDialog={onOpenDeployOptions}
+          runReportingErrors={runOrShowError}
           onRefused={(file) => (refusedFile = file)}
         />
       {/snippet}
       {#if featuredWalkthrough === undefined}
-        <Labs
-          engineAway={isEngineUnavailable}
-          {snapshots}
-          filter={hasFilter ? filterText : ''}
-          onScript={onShowScript}
-        />
+        <Labs {isEngineUnavailable} {snapshots} filter={hasFilter ? filterText : ''} onScript={onShowScript} />
       {:else}
-        <WalkthroughCards cards={[featuredWalkthrough]} form="featured" attempt={runOrShowError} />
+        <WalkthroughCards cards={[featuredWalkthrough]} variant="featured" runReportingErrors={runOrShowError} />
       {/if}
     </HomeSection>
 
-    <Recipes attempt={runOrShowError} onOptions={onOpenDeployOptions} />
+    <Recipes runAndShowError={runOrShowError} onShowOptions={onOpenDeployOptions} />
 
     {#if walkthroughs.length > 0}
       <Learn
         cards={walkthroughs}
-        next={nextWalkthroughs.find((card) => card !== featuredWalkthrough)}
-        attempt={runOrShowError}
+        nextWalkthrough={nextWalkthroughs.find((card) => card !== featuredWalkthrough)}
+        runReportingErrors={runOrShowError}
       />
     {/if}
   </div>

@@ -68,7 +68,7 @@
     >
       {content.help.title}
     </Button>
-    <Menu items={menuItems} name={words.common.more(name)}>
+    <Menu items={menuItems} label={words.common.more(name)}>
       {#snippet trigger()}<Icon icon={Ellipsis} />{/snippet}
     </Menu>
   </div>

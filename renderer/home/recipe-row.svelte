@@ -51,7 +51,7 @@
 </script>
 
 <article aria-label={recipe.title}>
-  <div class="tile"><SmallDrawing nodes={getRecipeGlyphs(recipe)} /></div>
+  <div class="tile"><SmallDrawing glyphsByNode={getRecipeGlyphs(recipe)} /></div>
   <div class="about">
     <div class="title">
       <h3>{recipe.title}</h3>
@@ -87,7 +87,7 @@
   {#if recipe.version !== undefined && isUserRecipe(recipe)}
     <div class="more own sub t11">
       <span class="grow"><code>{recipe.kind}</code><TestLine version={recipe.version} /></span>
-      <Menu items={menuItems} name={words.common.more(recipe.title)}>
+      <Menu items={menuItems} label={words.common.more(recipe.title)}>
         {#snippet trigger()}<Icon icon={Ellipsis} />{/snippet}
       </Menu>
     </div>

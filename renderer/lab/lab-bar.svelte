@@ -44,7 +44,7 @@
   {@const chipText = pageWords.top.chip(recipeTitle, nodes.length, place)}
   <Portal to="#screen-name">
     <span class="name">
-      <Menu items={labMenuItems} name={words.more(lab.name)} align="start">
+      <Menu items={labMenuItems} label={words.more(lab.name)} align="start">
         {#snippet trigger()}<b class="cut">{lab.name}</b><Icon icon={ChevronDown} size={14} />{/snippet}
       </Menu>
     </span>

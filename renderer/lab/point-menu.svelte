@@ -19,9 +19,9 @@
   <div class="point" style="left:{position.x}px;top:{position.y}px">
     <Menu
       {items}
-      {name}
-      {head}
-      closesOnLetter
+      label={name}
+      header={head}
+      closesOnTyping
       align="start"
       bind:open={
         () => true,

@@ -99,7 +99,12 @@
       {#if 'result' in shownRow.source}
         <ResultDetail row={shownRow} result={shownRow.source.result} {allRows} {lab} {onRunAgain} />
       {:else}
-        <SnapshotDetail row={shownRow} snapshot={shownRow.source.snapshot} isGone={isGone(shownRow.lab)} {onRemoved} />
+        <SnapshotDetail
+          row={shownRow}
+          snapshot={shownRow.source.snapshot}
+          isLabDestroyed={isGone(shownRow.lab)}
+          {onRemoved}
+        />
       {/if}
     {/key}
   {:else}

@@ -105,7 +105,14 @@
         <Button small onclick={() => (setAsideRunId = null)}>{words.run.showSteps}</Button>
       </div>
     {/if}
-    <Lab {lab} client={shell.client} {onScript} {onDocuments} shownRun={panelRunId} drill={drillRunId} />
+    <Lab
+      {lab}
+      client={shell.client}
+      onShowScript={onScript}
+      onShowDocuments={onDocuments}
+      shownRunId={panelRunId}
+      shownDrillId={drillRunId}
+    />
   </div>
 {/if}
 

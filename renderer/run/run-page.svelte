@@ -58,8 +58,8 @@
   <Steps
     run={currentRun}
     lab={labState}
-    onScript={() => onScript(currentRun.lab)}
-    onShell={(node) => onShell(currentRun.lab, node)}
+    onShowScript={() => onScript(currentRun.lab)}
+    onOpenTerminal={(node) => onShell(currentRun.lab, node)}
   />
 {/snippet}
 

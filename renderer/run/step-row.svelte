@@ -128,12 +128,12 @@
       {#each visibleCommands as command, index (index)}
         <CommandOutput
           runId={run.id}
-          step={step.id}
+          stepId={step.id}
           {index}
           {command}
           showNode={usesSeveralNodes}
           showOutput={run.kind === 'action' && command.output.trim() !== ''}
-          alone={visibleCommands.length === 1}
+          isOnlyCommand={visibleCommands.length === 1}
         />
       {/each}
       {#if step.hasResult}<p class="result">{step.note}</p>{/if}

@@ -76,10 +76,10 @@
         </Button>
       {:else}
         <RiskyButtons
-          bind:cancel={cancelButton}
-          go={question.confirmTitle}
-          keep={question.cancelTitle}
-          instead={question.risk.alternativeTitle}
+          bind:cancelButton
+          confirmTitle={question.confirmTitle}
+          cancelTitle={question.cancelTitle}
+          alternativeTitle={question.risk.alternativeTitle}
           onAnswer={(answer) => shell.questions.answer(answer)}
         />
       {/if}

@@ -47,7 +47,7 @@
       {buttonLabel}
     </Button>
   </div>
-  {#if commandStatus !== undefined}<CommandOutcome view={commandStatus} fails={isExpectedToFail} />{/if}
+  {#if commandStatus !== undefined}<CommandOutcome view={commandStatus} {isExpectedToFail} />{/if}
 </div>
 
 <style>

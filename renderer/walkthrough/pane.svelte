@@ -110,14 +110,14 @@
 <PaneFrame
   name={text.pane}
   region="walkthrough"
-  place={positionText}
+  overline={positionText}
   {title}
-  work={view.work?.message.split('\n')[0] ?? null}
+  busyText={view.work?.message.split('\n')[0] ?? null}
   failure={view.error === null ? null : failure}
   bind:body
 >
-  {#snippet tools()}
-    <Menu items={menuEntries} name={text.more}>
+  {#snippet headerButtons()}
+    <Menu items={menuEntries} label={text.more}>
       {#snippet trigger()}<Icon icon={Ellipsis} />{/snippet}
     </Menu>
     <Button kind="quiet" small icon={X} name={text.close} onclick={() => walkthrough.show(false)} />
@@ -145,7 +145,7 @@
   {:else if !isResolvingNodes}{#key pageKey}<Blocks blocks={view.step.blocks} />{/key}
   {:else if view.error === null}<p class="dim">{text.waiting}</p>{/if}
 
-  {#snippet workTools()}
+  {#snippet busyButtons()}
     {#if view.work?.kind === 'solve'}<Button small onclick={() => walkthrough.stop()}>{text.stop}</Button>{/if}
   {/snippet}
   {#snippet footer()}

@@ -17,5 +17,5 @@
 </script>
 
 <SvelteFlowProvider>
-  <Flow {onOpenShell} {onMenu} {onAddNode} />
+  <Flow {onOpenShell} onOpenMenu={onMenu} {onAddNode} />
 </SvelteFlowProvider>

@@ -40,7 +40,7 @@
 
 {#snippet chipGrid(chips: readonly EntityChipModel[], minWidth: number)}
   <div class="chips" style="--min-chip-width:{minWidth}px">
-    {#each chips as chip (chip.key)}<EntityChip {chip} old={isStale} isStop={chip.key === tabStopKey} />{/each}
+    {#each chips as chip (chip.key)}<EntityChip {chip} {isStale} isTabStop={chip.key === tabStopKey} />{/each}
   </div>
 {/snippet}
 

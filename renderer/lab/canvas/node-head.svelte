@@ -60,7 +60,7 @@
   <b class="cut" class:off={isDown}>
     {card.name}
   </b>
-  <NodeTag {tag} whole={isFullSize} />
+  <NodeTag {tag} hasRoomForText={isFullSize} />
   {#if showsFailureDomain}<span class="domain cut" title="{failureDomainLabel} {card.domain}">
       {card.domain}
     </span>{/if}

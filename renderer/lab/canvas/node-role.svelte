@@ -39,5 +39,5 @@
   aria-label={role.accessibleName}
   {onclick}
 >
-  {#snippet icon()}<Glyph kind={getRoleGlyph(role)} size={22} disagrees={role.tone === 'warn'} />{/snippet}
+  {#snippet icon()}<Glyph kind={getRoleGlyph(role)} size={22} disagreesAboutLeader={role.tone === 'warn'} />{/snippet}
 </NodeField>

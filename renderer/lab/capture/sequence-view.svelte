@@ -69,7 +69,7 @@
   </p>
 {:else}
   {#if sequence.error !== null}<p class="none c-danger">{sequence.error}</p>{/if}
-  <FollowEnd name={words.of(service)} bind:follows={() => isFollowingEnd, setFollowingEnd}>
+  <FollowEnd label={words.of(service)} bind:isFollowing={() => isFollowingEnd, setFollowingEnd}>
     <div class="diagram" style="--parties:{parties.length}">
       <div class="head">
         <select

@@ -70,7 +70,7 @@
 <section class="dock" class:hidden={!isDockOpen} data-region="dock" aria-label={words.name}>
   <div class="tabs">
     <TabBar {dock} isShown={(tabId) => getPlacement(tabId) !== null} onShow={openTab}>
-      <Menu items={newTerminalItems} name={words.newTerminal} align="start">
+      <Menu items={newTerminalItems} label={words.newTerminal} align="start">
         {#snippet trigger()}<Icon icon={Plus} size={14} />{words.terminal}{/snippet}
       </Menu>
     </TabBar>
@@ -97,7 +97,7 @@
         {#if session !== undefined}
           <ShellView
             {session}
-            shown={placement !== null}
+            isVisible={placement !== null}
             title={placement === 'all' ? getTabTitle(tabs, tabId) : null}
             onMenu={(at) => (menuTarget = { session, at })}
             onReopen={() => {
@@ -125,9 +125,9 @@
 </section>
 <TerminalMenu
   {dock}
-  of={menuTarget}
+  target={menuTarget}
   onFind={(session) => (dock.searchedShellKey = session.key)}
-  onEnd={(session) => void dock.close(session.key)}
+  onCloseTerminal={(session) => void dock.close(session.key)}
   onClose={() => (menuTarget = null)}
 />
 

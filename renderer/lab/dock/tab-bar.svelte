@@ -148,7 +148,7 @@
     {/each}
   </div>
   {#if overflowItems.length > 0}
-    <Menu items={overflowItems} name={words.moreShells(overflowItems.length)} align="start">
+    <Menu items={overflowItems} label={words.moreShells(overflowItems.length)} align="start">
       {#snippet trigger()}+{overflowItems.length}{/snippet}
     </Menu>
   {/if}

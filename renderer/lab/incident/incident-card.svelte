@@ -74,7 +74,7 @@
   <IncidentHead {incident} />
   {#if !incidentState.isFolded}
     <div class="upper">
-      <ScrollPart name={incident.title}>
+      <ScrollPart label={incident.title}>
         <div class="story">
           {#if faults.length > 0}
             <h3>{words.happened}</h3>
@@ -125,7 +125,7 @@
       </ScrollPart>
     </div>
     <div class="lower">
-      <ScrollPart name={words.ways}>
+      <ScrollPart label={words.ways}>
         <div class="ways">
           {#if recommendedRepair !== undefined}
             <div class="repair" role="group" aria-label={words.repairs}>

@@ -92,7 +92,7 @@
       </div>
     {:else}
       {#if wantsList || cannotDrawDiagram}
-        <ObjectList shown={shownNetwork} above={notesHeightPx} />
+        <ObjectList {shownNetwork} {notesHeightPx} />
         {#if !cannotDrawDiagram}<div class="tools">{@render listButton()}</div>{/if}
       {:else if diagramLayout.picture === null}
         <div class="middle"><p class="sub">{words.arranging}</p></div>

@@ -136,7 +136,7 @@
       {spans}
       partitionPeriods={asSide}
     />{/each}
-  {#if drill !== null}<DrillLanes view={timeWindow} {drill} />{/if}
+  {#if drill !== null}<DrillLanes {timeWindow} {drill} />{/if}
   {#if timeWindow.endsNow}<i class="head"></i>{/if}
   {#if cursor !== null}<i class="cursor" style="left:{timeWindow.toPercent(cursor)}"></i>{/if}
   {@render children?.()}

@@ -83,14 +83,14 @@
       {/if}
       {#if actions.hasActions(node.name)}
         {@const menuHead = actions.getMenuHead(node.name)}
-        <Menu items={actions.items(node.name)} head={menuHead} name={menuHead.title} kind="plain" align="start">
+        <Menu items={actions.items(node.name)} header={menuHead} label={menuHead.title} kind="plain" align="start">
           {#snippet trigger()}<Icon icon={ListChecks} size={14} /><span class="t12">
               {labWords.actions.item}
             </span>{/snippet}
         </Menu>
       {/if}
       <span class="right">
-        <Menu items={tasks.items(node.name)} name={words.more(node.name)}>
+        <Menu items={tasks.items(node.name)} label={words.more(node.name)}>
           {#snippet trigger()}<Icon icon={Ellipsis} />{/snippet}
         </Menu>
       </span>

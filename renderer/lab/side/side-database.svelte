@@ -103,6 +103,6 @@
 {#if view.databases.length > 1}
   <Section title={words.all} note={String(view.databases.length)} startsCollapsed>
     <!-- `unexplained` omits the sentence below the table that explains disagreements about the leader. -->
-    <LeaderTable databases={view.databases} unexplained />
+    <LeaderTable databases={view.databases} hidesExplanation />
   </Section>
 {/if}

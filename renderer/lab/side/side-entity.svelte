@@ -54,7 +54,11 @@
 <PanelHead title={entity.name} note={entity.kind} onClose={() => lab.deselect()} />
 <Section title={words.details} {isStale}>
   {#snippet note()}
-    {#if isStale}{staleNote}{:else}{entities.source}<Age at={entities.observedAt} dot late={60_000} />{/if}
+    {#if isStale}{staleNote}{:else}{entities.source}<Age
+        observedAt={entities.observedAt}
+        hasLeadingSeparator
+        overdueAfterMs={60_000}
+      />{/if}
   {/snippet}
   <Facts {facts} />
 </Section>

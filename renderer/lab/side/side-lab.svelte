@@ -81,7 +81,7 @@
 
 <BadLinks />
 {#if isClusterUnformed(view)}<Unformed />{/if}
-{#if isLive}<FollowUps made={origin} onContinue={canChangeLab ? onFinishDeploy : null} />{/if}
+{#if isLive}<FollowUps {origin} onContinue={canChangeLab ? onFinishDeploy : null} />{/if}
 
 {#if view.members.length > 0}
   <Section title={words.members} note={view.members[0]?.source ?? ''}>
@@ -99,7 +99,7 @@
 
 <ReplicationLinks />
 
-{#if view.entities !== null && !isClusterUnformed(view)}<Entities entities={view.entities} />{/if}
+{#if view.entities !== null && !isClusterUnformed(view)}<Entities inventory={view.entities} />{/if}
 
 {#if lab.recipe?.version !== undefined}<RecipeVersion version={lab.recipe.version} />{/if}
 
@@ -121,7 +121,7 @@
   <Documents title={lab.recipe?.documents?.title ?? ''} documents={origin.documents} onOpen={onOpenDocument} />
 {/if}
 
-<Settings {view} made={origin} />
+<Settings {view} {origin} />
 
 <style>
   .actions {

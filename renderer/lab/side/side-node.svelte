@@ -100,7 +100,7 @@
     {:else}
       {#if lastResponseNote !== null}<p class="sub after">{labWords.past.noLonger}</p>{/if}
       {@const facts = listReplicaFacts(selectedRow.replica, selectedRow.database)}
-      <Facts facts={facts.main} more={facts.more} />
+      <Facts facts={facts.main} collapsedFacts={facts.more} />
     {/if}
   </Section>
 {/if}
@@ -124,8 +124,8 @@
   Entities are the product's objects. An auxiliary node, such as a load balancer, lists its backends instead of its own
   objects.
 -->
-{#if lab.view?.entities && node.auxiliary !== undefined}<Entities entities={lab.view.entities} kind="backend" />
-{:else if lab.view?.entities}<Entities entities={lab.view.entities} node={node.name} />{/if}
+{#if lab.view?.entities && node.auxiliary !== undefined}<Entities inventory={lab.view.entities} kind="backend" />
+{:else if lab.view?.entities}<Entities inventory={lab.view.entities} node={node.name} />{/if}
 
 {#if nodeDocuments.length > 0}<Documents
     title={labWords.made.gave}
@@ -134,7 +134,7 @@
   />{/if}
 
 <Section title={words.container}>
-  <Facts facts={containerFacts.main} more={containerFacts.more} />
+  <Facts facts={containerFacts.main} collapsedFacts={containerFacts.more} />
 </Section>
 
 {#if suggestedCommands.length > 0}

@@ -63,10 +63,10 @@
 >
   {#if hasElections && cell.quorum.voters > 0}
     <Meter
-      voters={cell.quorum.voters}
-      answering={cell.quorum.answering}
-      needed={cell.quorum.needed}
-      led={cell.quorum.leader !== null}
+      voterCount={cell.quorum.voters}
+      respondingCount={cell.quorum.answering}
+      majority={cell.quorum.needed}
+      hasLeader={cell.quorum.leader !== null}
       tone={meterTone}
     />
   {:else}

@@ -111,7 +111,7 @@
   }
 </script>
 
-<TestFrame {tests} {start} {command} {error} go={words.go}>
+<TestFrame {tests} onStart={start} commandArgs={command} planError={error} startLabel={words.go}>
   {#snippet choices()}
     <div role="radiogroup" aria-label={words.source}>
       <h3>{words.source}</h3>

@@ -52,7 +52,7 @@
       </label>
     {/each}
   </div>
-  {#if preset.kind === 'drill'}<DrillForm {view} asked={preset} {tests} {drills} />
+  {#if preset.kind === 'drill'}<DrillForm {view} {preset} {tests} {drills} />
   {:else if preset.kind === 'proof'}<ProofForm {view} {tests} />
   {:else}<ExperimentForm {view} {preset} {tests} />{/if}
 </Dialog>

@@ -54,7 +54,7 @@
     <!-- A region that scrolls must be reachable by keyboard. -->
     <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
     <article bind:this={articleElement} tabindex="0" aria-label={currentPage?.title}>
-      {#if currentPage !== undefined}{#key pagePath}<PageText page={currentPage} onGo={navigateTo} />{/key}{/if}
+      {#if currentPage !== undefined}{#key pagePath}<PageText page={currentPage} onNavigate={navigateTo} />{/key}{/if}
     </article>
   </div>
   {#snippet actions()}

@@ -195,15 +195,13 @@ class NodeSetupPlanner {
       const joinedNodes = nodes.slice(0, index + 1);
       const members = joinedNodes.reduce(withMember, membersBefore);
       const id = `join:${node}`;
-      const [firstStep, ...laterSteps] = this.#stepPlanner
-        .branch()
-        .plan({
-          id,
-          steps: this.file.join.filter(({ check: isCheck }) => !isCheck),
-          nodes: [node],
-          members,
-          label: node,
-        });
+      const [firstStep, ...laterSteps] = this.#stepPlanner.branch().plan({
+        id,
+        steps: this.file.join.filter(({ check: isCheck }) => !isCheck),
+        nodes: [node],
+        members,
+        label: node,
+      });
       const undo = leavesOnUndo ? [unmarkMemberCommand(node), ...this.commands('leave', node, members)] : [];
       // `nothingToUndo` always returns false, so that every failure of an undo command is reported to the user.
       const withUndo = (step: StepOf<'commands'>) =>

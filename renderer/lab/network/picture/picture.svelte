@@ -204,10 +204,10 @@
       >
         <svg role="presentation" style:scale={camera.renderedRegion.zoom}>
           {#each renderedFigures as figure (figure.key)}<Figure
-              placed={figure}
+              placedFigure={figure}
               scale={textScale}
-              selected={lab.selectedObjectId}
-              focused={tabStopKey}
+              selectedId={lab.selectedObjectId}
+              {tabStopKey}
             />{/each}
         </svg>
       </div>
@@ -216,7 +216,7 @@
   <div class="tools">
     <ZoomButtons zoom={camera.viewport.zoom} zoomBy={(factor) => camera.zoomBy(factor)} fit={() => camera.fit()} />
     {@render extraButtons()}
-    <Menu items={exportItems} name={words.export} kind="plain" align="start">
+    <Menu items={exportItems} label={words.export} kind="plain" align="start">
       {#snippet trigger()}<Icon icon={Download} />{/snippet}
     </Menu>
   </div>

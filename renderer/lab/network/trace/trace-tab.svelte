@@ -101,8 +101,8 @@
     <div class="body" class:both={aclHop !== undefined}>
       <HopList
         {hops}
-        answerAt={lastResult.trace.hops.length}
-        explained={aclHopIndex}
+        firstReplyIndex={lastResult.trace.hops.length}
+        selectedIndex={aclHopIndex}
         onChoose={(hop, index) => {
           if (listHopAcls(lastResult.network, hop).length > 0) aclHopIndex = index;
           network.select(hop.id);
